@@ -3,7 +3,6 @@ import type { RequestOf } from '@tranca/protocol'
 import type { BundlePart, SequenceSpec } from './contract.ts'
 import type { Core } from './core.ts'
 import type { Session } from './graph.ts'
-import { BUNDLE_LEVEL, CAPACITY_LEVEL, LOCK_LINES_LEVEL } from './levels.ts'
 import type { LicenseRequest } from './license/asked.ts'
 import { checkCheckout, licenseCheckout, noteRefusal } from './license/checkout.ts'
 import { PARTS_PER_BUNDLE_MAX } from './limits.ts'
@@ -49,14 +48,14 @@ export const bundle: SessionCommand<'bundle'> = {
     if (unknown !== undefined) return invalid('parts.op', unknown.op, expect('bundlePart'))
     const bad =
       checkLockCount(state.core, parts) ??
-      checkDistinct(state.core, parts) ??
+      checkDistinct(parts) ??
       checkNameLimit(state, session.namespace, parts)
     if (bad !== undefined) return bad
     for (let part = 0; part < parts.length; part += 1) {
       const found = operationOf(parts[part]!).look(state, session, requestOf(parts[part]!, owner))
       if (!found.ok) return refusalOfPart(found, part)
     }
-    return (state.core.level < BUNDLE_LEVEL ? undefined : checkSequenceFormats(parts)) ?? READY
+    return checkSequenceFormats(parts) ?? READY
   },
 
   take(state, session, { owner, parts }) {
@@ -129,18 +128,17 @@ function rank(part: BundlePart): number {
  * limit for one lock request.
  */
 function checkLockCount(core: Core, parts: readonly BundlePart[]): Refusal | undefined {
-  if (core.level < LOCK_LINES_LEVEL) return undefined
   let lines = 0
   for (const part of parts) if (part.op === 'lock.acquire') lines += part.locks.length
   return lines === 0 ? undefined : checkLineCount(core, 'parts.locks', lines)
 }
 
-function checkDistinct({ level }: Core, parts: readonly BundlePart[]): Refusal | undefined {
+function checkDistinct(parts: readonly BundlePart[]): Refusal | undefined {
   const seen = new Set<string>()
   for (const part of parts) {
     // Two parts of a bundle (several operations executed as one) may name the same lock. Both have the same owner, so a
     // lock that is free for each part alone is also free for both together.
-    if (part.op === 'lock.acquire' && level >= LOCK_LINES_LEVEL) continue
+    if (part.op === 'lock.acquire') continue
     for (const name of namesOf(part)) {
       if (seen.has(name)) return invalid('parts', name.slice(name.indexOf('\0') + 1), expect('distinctParts'))
       seen.add(name)
@@ -163,7 +161,7 @@ function checkNameLimit(
   for (const part of parts) names += part.op === 'lock.acquire' ? part.locks.length : 1
   const { namesMax } = core.limits
   const tables = [locks.table, semaphores.table, sequences.counters]
-  const most = Math.max(...tables.map((one) => (core.level < CAPACITY_LEVEL ? one : one.in(namespace)).size))
+  const most = Math.max(...tables.map((one) => one.in(namespace).size))
   return most + names > namesMax ? refuse('namesExceeded', { max: namesMax }) : undefined
 }
 

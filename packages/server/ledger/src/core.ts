@@ -1,10 +1,9 @@
 import { strict as assert } from 'node:assert'
-import type { EventKind } from '@tranca/protocol'
+import { type EventKind, levelMin } from '@tranca/protocol'
 import { Namespaces } from './capacity/namespaces.ts'
 import type { Stamp } from './entry.ts'
 import type { LedgerEvent } from './events.ts'
 import { Jobs } from './job/jobs.ts'
-import { KEEPS_WALL_LEVEL } from './levels.ts'
 import type { Limits } from './limits.ts'
 import type { LockMiss } from './lock/miss.ts'
 import type { Result } from './result.ts'
@@ -124,8 +123,8 @@ type Lineage = {
   readonly key: string
   /** The most recent Raft terms, oldest first. */
   readonly terms: readonly Term[]
-  /** The record of the cluster's interruptions and of its detected copies. Absent below feature level 7. */
-  readonly service?: Service
+  /** The record of the cluster's interruptions and of its detected copies. */
+  readonly service: Service
 }
 
 /**
@@ -154,7 +153,7 @@ export class Core implements Row {
   readonly sink: Sink
   readonly rows = new Rows()
   readonly timers = new Timers()
-  readonly namespaces: Namespaces = new Namespaces(this)
+  readonly namespaces = new Namespaces()
   readonly jobs = new Jobs(this.rows)
   timeMs = 0
   wallMs = 0
@@ -190,7 +189,7 @@ export class Core implements Row {
    */
   incarnation = ''
   /** The feature level that all members support. It never decreases. */
-  level = 1
+  level = levelMin
   loss: Loss | undefined
   lineage: Lineage | undefined
   setBack: SetBack | undefined
@@ -215,8 +214,8 @@ export class Core implements Row {
     this.stampTerm = stamp.term
     if (stamp.timeMs > this.timeMs) this.timeMs = stamp.timeMs
     // A log entry that changes the cluster's membership carries no wall clock time (0). The ledger then keeps the
-    // previous time, except below `KEEPS_WALL_LEVEL`.
-    if (stamp.wallMs > 0 || this.level < KEEPS_WALL_LEVEL) this.wallMs = stamp.wallMs
+    // previous time.
+    if (stamp.wallMs > 0) this.wallMs = stamp.wallMs
     this.rows.mark(this)
   }
 
@@ -324,7 +323,7 @@ export class Core implements Row {
       memberId: this.memberId,
       removed: this.removed,
       incarnation: this.incarnation,
-      ...(this.level > 1 && { level: this.level }),
+      level: this.level,
       ...(this.loss && { loss: this.loss }),
       ...(this.lineage && { lineage: this.lineage }),
       ...(this.setBack && { setBack: this.setBack }),

@@ -6,7 +6,6 @@ import {
 } from './activation/duties.ts'
 import { answersExpire, memoryLimited, memoryMeasured } from './capacity/duties.ts'
 import { credentialSeen } from './credential/duties.ts'
-import { isLedByFormat1, leaveFormat1 } from './format1.ts'
 import {
   hardlockEnrolled,
   hardlockEscrow,
@@ -23,7 +22,7 @@ import {
   licenseTokenIssued,
   licenseValidated,
 } from './license/duties.ts'
-import { keyInstalled, recountForLevel } from './license/install.ts'
+import { keyInstalled } from './license/install.ts'
 import { siteLent } from './license/site.ts'
 import {
   leaderPlanned,
@@ -39,19 +38,14 @@ import type { Duties, Duty } from './operation.ts'
 import { clusterCopyUsed } from './recovery/copies.ts'
 import { sequencesHeld } from './recovery/hold.ts'
 import { firstIncarnation } from './recovery/incarnation.ts'
-import { beginServiceRecord, clusterCutOff, noteInterruption } from './recovery/interruptions.ts'
+import { clusterCutOff, noteInterruption } from './recovery/interruptions.ts'
 import { marksBegun, noteTerm } from './recovery/lineage.ts'
 import { clusterSetBack } from './recovery/set-back.ts'
 import { DONE } from './result.ts'
-import { upgradeCounters } from './sequence/upgrade.ts'
 import { sessionExpire } from './session/expire.ts'
 
 /** Applies the command with which a leader begins its Raft term. The ledger stores the term of that log entry. */
-const leaderStart: Duty<'leader.start'> = (state, { nonce, isRestart }) => {
-  const { core } = state
-  // Convert the state of the product's first release (format 1) when the first leader of a later version starts. Such a
-  // leader is recognized by its nonce, because leaders of the first release wrote none.
-  if (nonce !== '' && isLedByFormat1(core)) leaveFormat1(state)
+const leaderStart: Duty<'leader.start'> = ({ core }, { nonce, isRestart }) => {
   core.term = core.stampTerm
   noteTerm(core, nonce)
   if (isRestart) noteInterruption(core)
@@ -62,18 +56,10 @@ const leaderStart: Duty<'leader.start'> = (state, { nonce, isRestart }) => {
 /**
  * Raises the cluster's feature level once all members support the new level, and adapts the stored state to that level.
  */
-const levelRaised: Duty<'level.raised'> = (state, { level }) => {
-  const { core, hardlocks, licenses } = state
+const levelRaised: Duty<'level.raised'> = ({ core, hardlocks }, { level }) => {
   if (level > core.level) {
-    const before = core.level
     core.level = level
-    beginServiceRecord(core)
-    if (hardlocks.needsProofs) hardlocks.dropOld()
-    if (licenses.validity.asksForHardlock) hardlocks.excuse()
-    recountForLevel(licenses)
-    licenses.loans.settleAll()
-    if (licenses.validity.hasSchedule && licenses.validity.key !== undefined) licenses.validity.refresh()
-    upgradeCounters(state, before)
+    hardlocks.followLevel()
   }
   return { ok: true, value: { level: core.level } }
 }

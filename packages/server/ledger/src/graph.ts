@@ -63,7 +63,7 @@ export class Session implements Row {
   by = ''
   /**
    * The certificate or token with which the session was last used. Undefined for the session of a signed-in person, and
-   * below the feature level that introduced revocations.
+   * in rows that earlier releases wrote.
    */
   credential: { readonly name: string; readonly serial: string; readonly keyId: string } | undefined =
     undefined

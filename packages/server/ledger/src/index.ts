@@ -27,18 +27,13 @@
 
 export type { Loss, Sink } from './core.ts'
 export type { CredentialsView } from './credential/credentials.ts'
-export type * from './deprecated.ts'
-export { dutyOfInternal } from './deprecated.ts'
 export type { Call, ClientCommand, Stamp } from './entry.ts'
 export type { LedgerEvent } from './events.ts'
-export { isLedByFormat1 } from './format1.ts'
 export { Ledger, type LedgerOptions } from './ledger.ts'
 export { LevelError } from './level-error.ts'
 export type { DelegatedRow, KeyRow, RulesRow, SeatRow } from './license/row-shapes.ts'
 export { defaultLimits, type Limits } from './limits.ts'
 export type { MemberRow } from './member/tables.ts'
-/** @deprecated Kept for programs of earlier releases. Inside this project, use `OperationResult`. */
-export type { OperationResult as Answer } from './operation.ts'
 export type { OtherHistory } from './recovery/copies.ts'
 export { compareIncarnations, nextIncarnation } from './recovery/incarnation.ts'
 export { ENTRY_GAP_MS_MAX } from './recovery/interruptions.ts'

@@ -4,16 +4,6 @@ export { type Kind, kinds } from './capacity/namespace.ts'
 export type { MemoryLimit } from './capacity/namespaces.ts'
 export type { Capacity, Observed } from './capacity/report.ts'
 export type { Sizes } from './capacity/sizes.ts'
-export {
-  FORBIDDEN_LEVEL,
-  FRAMING_LEVEL,
-  GATEWAY_LOGIN_LEVEL,
-  SCHEDULE_LEVEL,
-  SERVICE_LEVEL,
-  SUCCESSION_LEVEL,
-  UNDISTRIBUTED_LEVEL,
-  USAGE_TERMS_LEVEL,
-} from './levels.ts'
 export { type Limit, limitTable } from './limits.ts'
 export type { LockContention } from './lock/contention.ts'
 export type { LockMiss } from './lock/miss.ts'
@@ -22,3 +12,13 @@ export type { LicenseChange } from './preview/types.ts'
 export { laterRevocations } from './recovery/revocations.ts'
 export { isLeaseSession } from './session/counts.ts'
 export type { Stop } from './stops/stops.ts'
+
+// Every cluster has reached these feature levels. Delete them when the node compares with none of them.
+export const FORBIDDEN_LEVEL = 6
+export const FRAMING_LEVEL = 6
+export const GATEWAY_LOGIN_LEVEL = 5
+export const SCHEDULE_LEVEL = 6
+export const SERVICE_LEVEL = 4
+export const SUCCESSION_LEVEL = 5
+export const UNDISTRIBUTED_LEVEL = 9
+export const USAGE_TERMS_LEVEL = 4

@@ -66,10 +66,7 @@ export abstract class LedgerQueries {
     return this.#core.timeMs
   }
 
-  /**
-   * The leader's wall clock time in the last log entry that carried one. Below feature level 3, it is 0 after an entry
-   * that carried none.
-   */
+  /** The leader's wall clock time in the last log entry that carried one. */
   get wallMs(): number {
     return this.#core.wallMs
   }
@@ -107,7 +104,7 @@ export abstract class LedgerQueries {
 
   /**
    * The secret key with which leaders sign the log positions that they give to clients. A client shows such a position
-   * later, so that the cluster can detect that it has lost data. Undefined below feature level 6.
+   * later, so that the cluster can detect that it has lost data. Undefined until a leader has proposed the key.
    */
   get markKey(): string | undefined {
     return this.#core.lineage?.key
@@ -115,7 +112,7 @@ export abstract class LedgerQueries {
 
   /**
    * How far this ledger has come in the Raft log: the term, the index, and the incarnation (an id that changes when the
-   * cluster is restored from a backup). Undefined below feature level 6.
+   * cluster is restored from a backup). Undefined until the cluster has a `markKey`.
    */
   get position(): Position | undefined {
     return positionOf(this.#core)
@@ -130,9 +127,11 @@ export abstract class LedgerQueries {
     return verdictOnPosition(this.#core, position)
   }
 
-  /** The most recent periods in which this cluster did not serve, oldest first. Empty below feature level 7. */
+  /**
+   * The most recent periods in which this cluster did not serve, oldest first. Empty until the cluster has a `markKey`.
+   */
   get interruptions(): OtherHistory['interruptions'] {
-    return this.#core.lineage?.service?.interruptions ?? []
+    return this.#core.lineage?.service.interruptions ?? []
   }
 
   /**

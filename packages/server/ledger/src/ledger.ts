@@ -3,15 +3,8 @@ import type { CommandRequest, DutyRequest } from '@tranca/protocol'
 import { noteRefusedBundle } from './bundle.ts'
 import { commands } from './commands.ts'
 import { Core, type Sink } from './core.ts'
-import {
-  dutyOfInternal,
-  type FormerClientCommand,
-  formerCommands,
-  type InternalCommand,
-} from './deprecated.ts'
 import { duties } from './duties.ts'
 import type { Call, ClientCommand, Stamp } from './entry.ts'
-import { UNKNOWN_BODY } from './format1.ts'
 import type { Session, Waiter } from './graph.ts'
 import { grantingOperations } from './hardlock/duties.ts'
 import { BLOCK_SIZE } from './id-map.ts'
@@ -31,6 +24,7 @@ import { restoreRows } from './restore.ts'
 import { invalid, type Refusal, type Result, refuse } from './result.ts'
 import type { Change, RowEntry } from './rows.ts'
 import type { Reservation } from './sequence/sequence.ts'
+import { UNKNOWN_BODY } from './session/answer.ts'
 import { closeKeeperIfEmpty } from './session/keepers.ts'
 import { takeOldAnswers } from './session/kept-answers.ts'
 import { renewLease } from './session/leases.ts'
@@ -38,7 +32,6 @@ import { checkOutstanding } from './session/outstanding.ts'
 import type { OwnerLease } from './session/owner-lease.ts'
 import { releaseOwner } from './session/release-owner.ts'
 import { State } from './state.ts'
-import { resultAtLevel } from './stored-result.ts'
 import { rowsOf } from './tables.ts'
 import type { Timed } from './timers.ts'
 import { isBusyRefusal } from './wait/waiters.ts'
@@ -53,10 +46,7 @@ const {
  * The command handlers by operation name. A lookup can fail, because a log entry from a later version may contain an
  * unknown operation.
  */
-const commandOf: ReadonlyMap<string, AnyCommand> = new Map([
-  ...Object.entries(ofSessions),
-  ...Object.entries(formerCommands).map(([former, name]) => [former, ofSessions[name]] as const),
-])
+const commandOf: ReadonlyMap<string, AnyCommand> = new Map(Object.entries(ofSessions))
 const workCommands: ReadonlySet<string> = new Set([...commandOf.keys()].filter(isWork))
 
 export interface LedgerOptions {
@@ -140,8 +130,7 @@ export class Ledger extends LedgerQueries {
    *
    * @returns undefined if the request waits; its answer is then sent through the `Sink` callbacks
    */
-  apply(given: ClientCommand | FormerClientCommand): Result | undefined {
-    const command = 'body' in given ? given : ({ ...given, body: UNKNOWN_BODY } as ClientCommand)
+  apply(command: ClientCommand): Result | undefined {
     const { sessions, waiters } = this.#state
     if (command.session === 0) return this.#applyWithoutSession(command)
     if (command.call !== undefined) return this.#applyCall(command, command.call)
@@ -249,11 +238,6 @@ export class Ledger extends LedgerQueries {
     return result
   }
 
-  /** @deprecated Use {@link applyDuty}. */
-  applyInternal(command: InternalCommand): Result {
-    return this.applyDuty(dutyOfInternal(command))
-  }
-
   /**
    * Returns the cluster time at which the next timer or the next step of a background job is due. The leader proposes a
    * log entry when that time has passed.
@@ -320,9 +304,7 @@ export class Ledger extends LedgerQueries {
       return jobWaits.start(session, id, command)
     const result = this.#run(session, id, operation)
     if (result === undefined || result.ok) return result
-    return jobWaits.isTooEarly(session, result)
-      ? jobWaits.start(session, id, command)
-      : resultAtLevel(result, this.#core.level)
+    return jobWaits.isTooEarly(session, result) ? jobWaits.start(session, id, command) : result
   }
 
   #run(session: Session, id: number, operation: CommandRequest): Result | undefined {

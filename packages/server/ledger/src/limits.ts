@@ -10,7 +10,7 @@ export interface Limits {
   readonly answersPerSessionMax: number
   /**
    * The maximum number of names of each kind (locks, codes, semaphores, sequence definitions and counters) in one
-   * namespace. Below feature level 7, it applies to the whole cluster.
+   * namespace.
    */
   readonly namesMax: number
   readonly locksPerRequestMax: number
@@ -51,10 +51,7 @@ export interface Limits {
   readonly unsentMax: number
   /** The maximum number of client names in the list of certificates and tokens. */
   readonly clientsMax: number
-  /**
-   * The limit on numbers in doubt (those that may or may not be on a document) in one namespace. Below feature level 7,
-   * it applies to the whole cluster.
-   */
+  /** The limit on numbers in doubt (those that may or may not be on a document) in one namespace. */
   readonly doubtsMax: number
   /**
    * The maximum number of confirmed or rolled-back reservations whose outcome is stored. Beyond it, the oldest are
@@ -81,10 +78,7 @@ type Wire = typeof wireLimits
 
 export interface Limit {
   readonly max: number
-  /**
-   * The scope within which the limit is counted. Below feature level 7, a limit for a namespace applies to all
-   * namespaces of the cluster together.
-   */
+  /** The scope within which the limit is counted. */
   readonly of: 'request' | 'session' | 'name' | 'sequence' | 'namespace' | 'cluster'
   /**
    * What happens beyond the limit. `refused`: the request is refused. `oldestGo`: the oldest items are deleted. `cut`:
@@ -139,7 +133,7 @@ export const ACCEPTED_MAX = limitTable.acceptedMax.max
 // The maximum length of a name. Like each constant with a `Wire` type, it is fixed by the protocol and cannot be
 // configured.
 export const NAME_LENGTH_MAX: Wire['nameSizeMax'] = 512
-/** The maximum number of locks in one request below feature level 8. */
+/** The number of locks in an ordinary request. The estimates of memory treat a request with more locks separately. */
 export const FEW_LOCKS_MAX = 64
 /** The maximum number of sites: other clusters of the customer that may get license units from this one. */
 export const SITES_MAX: Wire['sitesMax'] = limitTable.sitesMax.max

@@ -1,10 +1,10 @@
-import { isFormat1Core, upgradedValue } from './format1.ts'
+import { levelMin } from '@tranca/protocol'
 import { LevelError } from './level-error.ts'
 import { isRecord, throwInvalidRow, toLedgerError } from './row-shape.ts'
 import type { Prefix, RowEntry } from './rows.ts'
 import type { State } from './state.ts'
 import type { Restoring, Stored, Table } from './table.ts'
-import { rowsOf, tables } from './tables.ts'
+import { tables } from './tables.ts'
 
 /** The key of the row with the ledger's shared state. Its table has only this one row. */
 const CORE = 'x'
@@ -15,14 +15,14 @@ const CORE = 'x'
  *
  * @param levelMax the highest feature level that this version supports
  * @throws LevelError if the state has a higher feature level
- * @throws LedgerError if a row has an invalid form, or contradicts other rows
+ * @throws LedgerError if a row has an invalid form or contradicts other rows, or if the level is below `levelMin`
  */
 export function restoreRows(
   state: State,
   rows: Iterable<RowEntry>,
   levelMax = Number.POSITIVE_INFINITY,
 ): void {
-  const { stored, isFormat1 } = groupAndValidateRows(rows, levelMax)
+  const stored = groupAndValidateRows(rows, levelMax)
   /** The row that is being restored, so that an error can name it. */
   let at: RowEntry | undefined
   const entriesOf = function* (prefix: string): Generator<Stored<unknown>> {
@@ -56,16 +56,13 @@ export function restoreRows(
   } catch (error) {
     throw toLedgerError(at ?? { key: '', value: undefined }, error)
   }
-  // If the rows are from the first release, mark all of them as changed, so that the next checkpoint writes them in the
-  // current format.
-  if (isFormat1) for (const row of rowsOf(state)) state.core.rows.mark(row)
 }
 
 /** Groups the stored rows by table, and validates each row. */
 function groupAndValidateRows(
   rows: Iterable<RowEntry>,
   levelMax: number,
-): { stored: ReadonlyMap<string, Stored<unknown>[]>; isFormat1: boolean } {
+): ReadonlyMap<string, Stored<unknown>[]> {
   const stored = new Map<string, Stored<unknown>[]>(Object.keys(tables).map((prefix) => [prefix, []]))
   const strange: string[] = []
   for (const { key, value } of rows) {
@@ -73,28 +70,23 @@ function groupAndValidateRows(
     if (hasTable) stored.get(key[0]!)!.push({ key: key.slice(2), value })
     else strange.push(key)
   }
-  // Check the feature level before anything else, so that the rows of a later version are not reported as damaged.
-  const level = levelOf(stored.get(CORE)![0]?.value)
-  if (level > levelMax) throw new LevelError(level, levelMax)
+  // Check the feature level before anything else, so that the rows of another version are not reported as damaged.
+  checkLevel(stored.get(CORE)![0]?.value, levelMax)
   for (const key of strange) throwInvalidRow(key, '', key, 'the key of a known table')
-  const isFormat1 = isFormat1Core(stored.get(CORE)![0]?.value)
-  if (isFormat1) {
-    for (const [prefix, entries] of stored) {
-      stored.set(
-        prefix,
-        entries.map(({ key, value }) => ({ key, value: upgradedValue(prefix, value) })),
-      )
-    }
-  }
   for (const [prefix, { shape, order }] of Object.entries<Table<Prefix, unknown>>(tables)) {
     const entries = stored.get(prefix)!
     for (const { key, value } of entries) shape(prefix === CORE ? CORE : `${prefix}/${key}`, value)
     if (order) entries.sort((a, b) => order(a) - order(b))
   }
-  return { stored, isFormat1 }
+  return stored
 }
 
-function levelOf(core: unknown): number {
-  const level = isRecord(core) ? core.level : undefined
-  return typeof level === 'number' ? level : 1
+function checkLevel(core: unknown, levelMax: number): void {
+  if (!isRecord(core)) return
+  // Rows of feature level 1 do not have the field.
+  const { level = 1 } = core
+  if (typeof level !== 'number') return
+  if (level > levelMax) throw new LevelError(level, levelMax)
+  if (level < levelMin)
+    throwInvalidRow(CORE, 'level', level, `at least ${levelMin} (raise older rows with @tranca/converter)`)
 }

@@ -2,7 +2,6 @@ import type { RequestOf } from '@tranca/protocol'
 import type { Holder } from './contract.ts'
 import type { Core } from './core.ts'
 import type { Resource } from './graph.ts'
-import { WHOLE_REFUSAL_LEVEL } from './levels.ts'
 import type { Limits } from './limits.ts'
 
 // Returns the holders of a lock or semaphore for a read. If the list reaches its length limit, the result also has the
@@ -16,15 +15,9 @@ export function holdersOf(resource: Resource, { holdersShownMax }: Limits) {
   return { holders, holderCount }
 }
 
-/**
- * Returns the holders of a lock or semaphore for a refusal. Refusals are stored and must be equal on all members, so
- * the total count of holders is included only from `WHOLE_REFUSAL_LEVEL` on.
- */
-export function refusalHolders(resource: Resource | undefined, { level, limits }: Core) {
-  if (resource === undefined) return { holders: [] }
-  return level >= WHOLE_REFUSAL_LEVEL
-    ? holdersOf(resource, limits)
-    : { holders: resource.holders(limits.holdersShownMax) }
+/** Returns the holders of a lock or semaphore for a refusal. A resource that does not exist has none. */
+export function refusalHolders(resource: Resource | undefined, { limits }: Core) {
+  return resource === undefined ? { holders: [] } : holdersOf(resource, limits)
 }
 
 /**

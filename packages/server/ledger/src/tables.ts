@@ -66,8 +66,8 @@ const coreShape = rowOf({
   /** The most recently removed members, each with the time of its removal. */
   removed: list(record({ id: count, wallMs: ms })),
   incarnation: text,
-  /** The feature level of the cluster. Absent at level 1, because the first version does not write this field. */
-  level: optional(count),
+  /** The feature level of the cluster. */
+  level: count,
   /**
    * The description of the log entries that a restore, or a start from old data, may have lost. Absent if neither has
    * happened.
@@ -85,14 +85,14 @@ const coreShape = rowOf({
     }),
   ),
   /**
-   * The data that distinguishes this cluster's log from that of a copy. Both `lineage` and `setBack` are absent below
-   * feature level 6.
+   * The data that distinguishes this cluster's log from that of a copy. Absent until a leader has proposed
+   * `marks.begun`.
    */
   lineage: optional(
     record({
       key: text,
       terms: list(record({ term: count, nonce: text, after: count })),
-      service: optional(serviceShape),
+      service: serviceShape,
     }),
   ),
   setBack: optional(record({ second: count, members: list(record({ id: count, start: count })) })),
@@ -120,7 +120,7 @@ const coreTable: Table<'x', CoreRow> = {
       core.memberId = row.memberId
       core.removed = row.removed
       core.incarnation = row.incarnation
-      core.level = row.level ?? 1
+      core.level = row.level
       core.loss = row.loss
       core.lineage = row.lineage
       core.setBack = row.setBack

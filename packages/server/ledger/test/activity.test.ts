@@ -1,11 +1,10 @@
 // An `idle` rule ends only the grants of holders that do nothing.
 
-import { featureLevel } from '@tranca/protocol'
 import t from 'tap'
 import { granted } from './kit.ts'
 import { checkin, keyBody, LicenseWorld, rules, take } from './license-kit.ts'
 
-function setUp(level: number, product = 0) {
+function setUp(product = 0, level?: number) {
   const world = new LicenseWorld({}, level)
   world.install(
     keyBody([
@@ -21,42 +20,37 @@ function setUp(level: number, product = 0) {
   return { world, erp, grants }
 }
 
-for (const [level, working, later] of [
-  [5, [], []],
-  [6, ['ana', 'slave', 'master'], ['slave']],
-] as const) {
-  await t.test(`locks, a lease and cores at level ${level}`, async (t) => {
-    const { world, erp, grants } = setUp(level)
-    for (const user of ['ana', 'bia']) take(erp, 4000, { user })
-    take(erp, 4091, { owner: 'slave', host: 'db', units: 4 })
-    const { grant } = granted(
-      erp.do({ op: 'license.lease', owner: 'master', product: 4092, max: 2, host: 'db' }),
-    )
-    for (const op of [
-      'license.leaseTake',
-      'license.leaseTake',
-      'license.leaseGive',
-      'license.leaseGive',
-    ] as const) {
-      erp.do({ op, owner: 'master', grant: grant as number, holder: 'c1' })
-      erp.lock('ana', 'customer')
-      world.failOver()
-      world.pass(1_000)
-    }
-    t.strictSame(
-      grants().map(({ owner }) => owner),
-      working,
-    )
-    world.pass(800)
-    t.strictSame(
-      grants().map(({ owner }) => owner),
-      later,
-    )
-  })
-}
+await t.test('locks, a lease and cores', async (t) => {
+  const { world, erp, grants } = setUp()
+  for (const user of ['ana', 'bia']) take(erp, 4000, { user })
+  take(erp, 4091, { owner: 'slave', host: 'db', units: 4 })
+  const { grant } = granted(
+    erp.do({ op: 'license.lease', owner: 'master', product: 4092, max: 2, host: 'db' }),
+  )
+  for (const op of [
+    'license.leaseTake',
+    'license.leaseTake',
+    'license.leaseGive',
+    'license.leaseGive',
+  ] as const) {
+    erp.do({ op, owner: 'master', grant: grant as number, holder: 'c1' })
+    erp.lock('ana', 'customer')
+    world.failOver()
+    world.pass(1_000)
+  }
+  t.strictSame(
+    grants().map(({ owner }) => owner),
+    ['ana', 'slave', 'master'],
+  )
+  world.pass(800)
+  t.strictSame(
+    grants().map(({ owner }) => owner),
+    ['slave'],
+  )
+})
 
 await t.test('work counts for every grant of the owner, also after the oldest has ended', async (t) => {
-  const { world, erp, grants } = setUp(featureLevel)
+  const { world, erp, grants } = setUp()
   const first = take(erp, 4000)
   take(erp, 4092)
   world.pass(1_000)
@@ -69,7 +63,7 @@ await t.test('work counts for every grant of the owner, also after the oldest ha
 })
 
 await t.test('a renewal counts only for its grant', async (t) => {
-  const { world, erp, grants } = setUp(featureLevel)
+  const { world, erp, grants } = setUp()
   take(erp, 4000, { owner: 'proxy', user: 'ana' })
   const { grant } = take(erp, 4000, { owner: 'proxy', user: 'bia' })
   world.pass(1_000)
@@ -86,9 +80,9 @@ await t.test('cores end only by a rule that names their product, also those of l
     [0, 4],
     [4091, 0],
   ] as const) {
-    const { world, erp } = setUp(5, product)
+    const { world, erp } = setUp(product, 5)
     take(erp, 4091, { host: 'db', units: 4 })
-    world.raise(6).pass(2_000)
+    world.raise().pass(2_000)
     world.failOver()
     t.equal(world.used(4091), used)
   }

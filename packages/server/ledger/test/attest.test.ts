@@ -32,42 +32,38 @@ t.test('a report has every number, and the cluster remembers its digest', async 
   t.equal(world.ledger.attested(digest.replace(/^./, 'x')), undefined)
 })
 
-for (const level of [7, 8]) {
-  t.test(`used numbers, declared ones and a sequence without declarations, at level ${level}`, async (t) => {
-    const world = new World({}, level)
-    const a = world.open('a')
-    const about = { owner: 'u', name: 'nf', scope: SCOPE }
-    for (const value of ['000001', '000002', '000003']) {
-      a.reserve('u', 'nf', { spec: GAPLESS })
-      a.rollBack('u', 'nf', value)
-      a.do({ op: 'sequence.gap', ...about, from: value, to: value, reason: `the printer spoiled ${value}` })
-    }
-    const report = () => JSON.parse(granted(a.do({ op: 'sequence.attest', ...about })).report as string)
-    for (const [at, state] of [
-      [1, 'filed'],
-      [1, 'accepted'],
-      [2, 'used'],
-    ] as const)
-      granted(
-        a.do({
-          op: 'sequence.file',
-          ...about,
-          gaps: [report().gaps[at].id],
-          state,
-          protocol: '135',
-          code: '',
-        }),
-      )
-    const { confirmed, gaps, used } = report()
-    t.strictSame(
-      [confirmed, gaps.map((gap: Record<string, unknown>) => gap.declaredToAuthority), used?.[0].from],
-      level === 8 ? [1, [false, true], '000003'] : [0, [undefined, undefined, undefined], undefined],
+t.test('used numbers, declared ones and a sequence without declarations', async (t) => {
+  const world = new World()
+  const a = world.open('a')
+  const about = { owner: 'u', name: 'nf', scope: SCOPE }
+  for (const value of ['000001', '000002', '000003']) {
+    a.reserve('u', 'nf', { spec: GAPLESS })
+    a.rollBack('u', 'nf', value)
+    a.do({ op: 'sequence.gap', ...about, from: value, to: value, reason: `the printer spoiled ${value}` })
+  }
+  const report = () => JSON.parse(granted(a.do({ op: 'sequence.attest', ...about })).report as string)
+  for (const [at, state] of [
+    [1, 'filed'],
+    [1, 'accepted'],
+    [2, 'used'],
+  ] as const)
+    granted(
+      a.do({
+        op: 'sequence.file',
+        ...about,
+        gaps: [report().gaps[at].id],
+        state,
+        protocol: '135',
+        code: '',
+      }),
     )
-    granted(a.do({ op: 'sequence.configure', name: 'nf', mustFile: false }))
-    world.failOver()
-    const { sequences } = granted(
-      world.query({ op: 'sequence.list', namespace: 'erp', prefix: '', limit: 9 }),
-    )
-    t.equal((sequences as { mustFile?: boolean }[])[0]!.mustFile, level === 8 ? false : undefined)
-  })
-}
+  const { confirmed, gaps, used } = report()
+  t.strictSame(
+    [confirmed, gaps.map((gap: Record<string, unknown>) => gap.declaredToAuthority), used?.[0].from],
+    [1, [false, true], '000003'],
+  )
+  granted(a.do({ op: 'sequence.configure', name: 'nf', mustFile: false }))
+  world.failOver()
+  const { sequences } = granted(world.query({ op: 'sequence.list', namespace: 'erp', prefix: '', limit: 9 }))
+  t.equal((sequences as { mustFile?: boolean }[])[0]!.mustFile, false)
+})

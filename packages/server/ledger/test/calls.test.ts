@@ -154,18 +154,13 @@ await t.test('every command of an owner renews its lease, and its release ends i
   t.equal(outcome(other.lock('u', 'A')), 'held', 'the next one of this name has no lease')
 })
 
-await t.test('a new leader learns what is left of a minimum life, from level 6 on', async (t) => {
-  for (const [level, left] of [
-    [5, undefined],
-    [6, 600_000],
-  ] as const) {
-    const world = new World({}, level)
-    const opening = { ...openOperation(new Uint8Array(16), 'job'), op: 'session.begin', minLifeMs: 3_600_000 }
-    const begin = () => granted(world.ledger.apply(unbound(opening as CommandRequest)))
-    begin()
-    world.pass(3_000_000)
-    world.failOver()
-    t.equal([...world.ledger.liveSessions()][0]!.minLifeMs, left)
-    t.equal(begin().minLifeMs, left, 'a repeated request does not make it longer')
-  }
+await t.test('a new leader learns what is left of a minimum life', async (t) => {
+  const world = new World()
+  const opening = { ...openOperation(new Uint8Array(16), 'job'), op: 'session.begin', minLifeMs: 3_600_000 }
+  const begin = () => granted(world.ledger.apply(unbound(opening as CommandRequest)))
+  begin()
+  world.pass(3_000_000)
+  world.failOver()
+  t.equal([...world.ledger.liveSessions()][0]!.minLifeMs, 600_000)
+  t.equal(begin().minLifeMs, 600_000, 'a repeated request does not make it longer')
 })

@@ -1,4 +1,4 @@
-import { counterKey, featureLevel, type ResultOf } from '@tranca/protocol'
+import { counterKey, type ResultOf } from '@tranca/protocol'
 import t from 'tap'
 import { type Client, GAPLESS, granted, outcome, SCOPE, World } from './kit.ts'
 
@@ -6,8 +6,8 @@ const DATABASE = 7
 const keyOf = (name: string, namespace = 'erp') => counterKey(namespace, name, { ...SCOPE, period: '' })
 
 /** The cluster remembers the number 000001 of `nf`. */
-function open({ isSetBack = true, level = featureLevel } = {}) {
-  const world = new World({}, level)
+function open({ isSetBack = true } = {}) {
+  const world = new World()
   world.ledger.applyDuty({ op: 'marks.begun', key: 'secret', nonce: 'aa' })
   const before = world.open('before')
   before.reserve('u', 'nf', { spec: GAPLESS })
@@ -111,17 +111,6 @@ t.test('only a request that names a number dismisses it, and a repetition change
     .map(([, row]) => JSON.stringify(row))
     .filter((row) => row.includes('sequence.dismissed'))
   t.match(lines, { length: 1, 0: /nf\/01\/0101.*099999/ })
-})
-
-t.test('at level 6, to accept a database dismisses its largest number', async (t) => {
-  const { world, admin, claim, set, reported } = open({ level: 6 })
-  claim('999999')
-  claim('000040', keyOf('nf'), world.open('right'))
-  granted(admin.do({ op: 'sequence.acceptDatabase', database: DATABASE, reason: 'a test program' }))
-  world.failOver()
-  claim('999999')
-  t.strictSame(reported(), ['right 000040'])
-  t.strictSame([outcome(set('000039')), outcome(set('000040'))], ['backwards', 'ok'])
 })
 
 t.test('to accept a second database does not dismiss its numbers', async (t) => {

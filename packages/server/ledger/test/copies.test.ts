@@ -106,9 +106,10 @@ await t.test('the other history may be lost', async (t) => {
     ['the same, with a clock that went back', it().serves(5).restarts(-60).serves(120), clones()],
     ['the same, planned, so both ran at first and at last', it().serves(12).restarts(25).serves(9), clones()],
     ['the originals were only cut off', it().serves(5).isCutOff(40), clones()],
-    ['copies from before level 7', it(6).serves(45), it(6).restarts(10)],
   ]
   for (const [name, own, other] of losses) t.equal(own.takesForCopy(other), false, name)
+  const [own, unrecorded] = [it().serves(45), { ...it().restarts(10).mark, interruptions: [] }]
+  t.equal(own.world.ledger.isOfCopy(unrecorded, own.world.wallMs), false, 'a mark without interruptions')
   const { ledger, wallMs } = it().world
   t.equal(ledger.isOfCopy(upgrade().mark, wallMs + 30 * MINUTE_MS), false, 'no entry has the new time yet')
 })

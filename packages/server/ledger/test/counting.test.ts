@@ -276,7 +276,7 @@ await t.test('it is known who assigned a named unit, and since when', async (t) 
   }
   const steps: [what: string, user: string, action: () => unknown, by: string | undefined, isNew: boolean][] =
     [
-      ['before all members knew it', 'ana', () => change(desktop, 'assign', 'ana'), undefined, false],
+      ['by an earlier release', 'ana', () => change(desktop, 'assign', 'ana'), undefined, false],
       ['by a person', 'bia', () => change(desktop, 'assign', 'bia'), lia, true],
       ['she has it already', 'bia', () => change(erp, 'assign', 'bia'), lia, false],
       ['by the first check-out', 'caio', () => take(erp, 4016, { user: 'caio' }), 'erp', true],
@@ -650,12 +650,10 @@ await t.test('the key says which namespaces are not production, whatever their s
 
 await t.test('a key for homologation has no units of production, in any namespace', async (t) => {
   const namespaces = [{ namespace: '*', installation: 'homologation' }]
-  const made = new LicenseWorld({}, 3)
+  const made = new LicenseWorld()
   made.install(keyBody([{ id: 4000, quantity: 2 }], FEATURES, { namespaces }))
   const totals = () => [made.view(4000, 'production').total, made.view(4000, 'homologation').total]
   const erp = made.open('erp', { namespace: 'filial', installation: 'production' })
-  t.strictSame(totals(), [2, 2], 'members of level 3 take * for a name')
-  made.raise(4)
   t.strictSame(totals(), [0, 2])
   take(erp, 4000, { user: 'ana' })
   made.failOver()

@@ -3,7 +3,6 @@ import * as fc from 'fast-check'
 import t from 'tap'
 import { type Limits, type RowEntry, restored } from '../src/index.ts'
 import { laterRevocations } from '../src/internal.ts'
-import { ISSUER_LEVEL, REVOCATION_LEVEL } from '../src/levels.ts'
 import { type Client, GAPLESS, granted, lockOperation, outcome, refused, seeded, WALL, World } from './kit.ts'
 
 const shown = (name: string, serial: string, keyId = `key of ${serial}`) => ({
@@ -136,15 +135,12 @@ function restore(rows: RowEntry[], others: RowEntry[][]): World {
 }
 
 t.test('a backup from before the list gets the revocations that a later state knows', async (t) => {
-  const world = new World({}, REVOCATION_LEVEL - 1)
+  const world = new World()
   world.open('early')
   const backup = rowsOf(world)
-  scene({}, world.raise()).revoke('erp', { force: true })
+  scene({}, world).revoke('erp', { force: true })
   const { ledger } = restore(backup, [rowsOf(world)])
-  t.strictSame(
-    [ledger.level, ledger.credentials.isRefused('erp', shown('erp', 'e1'))],
-    [REVOCATION_LEVEL, true],
-  )
+  t.ok(ledger.credentials.isRefused('erp', shown('erp', 'e1')))
 })
 
 t.test(
@@ -184,16 +180,14 @@ t.test(
   },
 )
 
-t.test('the issuer of a certificate is stored from its level on, and outlives a failover', async (t) => {
-  const { world, see, record } = scene({}, new World({}, ISSUER_LEVEL - 1))
+t.test('the issuer of a certificate is added to its entry, and outlives a failover', async (t) => {
+  const { world, see, record } = scene()
   const signed = { ...shown('erp', 'e1'), issuer: 'ca1' }
   const known = () => {
     const { credentials } = world.ledger
     return [credentials.has('erp', signed), credentials.issuerOf('erp', 'e1')]
   }
-  see(signed)
-  t.strictSame(known(), [true, undefined])
-  world.raise(ISSUER_LEVEL)
+  see(shown('erp', 'e1'))
   t.strictSame(known(), [false, undefined])
   see(signed)
   record(shown('erp', 'e1'))

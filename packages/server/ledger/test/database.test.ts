@@ -1,10 +1,10 @@
-import { counterKey, featureLevel } from '@tranca/protocol'
+import { counterKey } from '@tranca/protocol'
 import t from 'tap'
 import { type Client, GAPLESS, granted, outcome, SCOPE, WALL, World } from './kit.ts'
 
 const DATABASE = 7
 
-function at(level: number, limits = {}) {
+function begin(limits = {}, level?: number) {
   const world = new World(limits, level)
   const [a, b] = [world.open('a'), world.open('b')]
   a.do({ op: 'sequence.define', name: 'nf', spec: GAPLESS })
@@ -36,7 +36,7 @@ const losses: Record<string, (world: World, holder: Client) => unknown> = {
 
 for (const [how, lose] of Object.entries(losses)) {
   t.test(`a number of a database goes into doubt when ${how}`, async (t) => {
-    const { world, a, b } = at(featureLevel)
+    const { world, a, b } = begin()
     const number = granted(a.reserve('u', 'nf', { database: DATABASE, ttlMs: 1_000 }))
     t.strictSame(number.row, {
       counter: counterKey('erp', 'nf', { ...SCOPE, period: '' }),
@@ -55,52 +55,16 @@ for (const [how, lose] of Object.entries(losses)) {
     t.equal(settle(b, 'rollback', number, { database: DATABASE }), 'ok', 'a second client says the same')
     t.equal(granted(b.reserve('v', 'nf')).value, '000001')
   })
-
-  t.test(
-    `below level 7, a number without a database is set aside after three failures when ${how}`,
-    async (t) => {
-      const { world, a, b } = at(6)
-      a.reserve('u', 'nf', { ttlMs: 1_000 })
-      lose(world, a)
-      let last = {}
-      for (let failure = 1; failure <= 3; failure++) {
-        world.failOver()
-        const number = granted(b.reserve('v', 'nf'))
-        t.equal(number.value, '000001')
-        world.failOver()
-        t.equal(settle(b, 'rollback', number), 'ok')
-        last = number
-      }
-      world.failOver()
-      t.equal(settle(b, 'rollback', last), 'ok', 'a repeated rollback gets the same answer')
-      t.equal(granted(b.reserve('v', 'nf')).value, '000002')
-      const [doubt] = doubts(world).numbers
-      t.strictSame([doubt!.value, doubt!.setAside, world.ledger.numbersSetAside], ['000001', true, 1])
-      t.equal(settle(b, 'confirm', doubt!), 'ok')
-      t.equal(world.ledger.numbersSetAside, 0)
-    },
-  )
 }
 
-t.test(
-  'a number that only living holders give back is never set aside, and none is before level 4',
-  async (t) => {
-    for (const level of [3, 4]) {
-      const { world, a, b } = at(level)
-      if (level === 3) {
-        a.reserve('u', 'nf')
-        world.expire(a)
-      }
-      for (let failure = 0; failure < 6; failure++) settle(b, 'rollback', granted(b.reserve('v', 'nf')))
-      t.equal(granted(b.reserve('v', 'nf')).value, '000001')
-      const reservation = world.rows().find(([key]) => key.startsWith('r/'))![1] as object
-      t.equal('prefix' in reservation, level === 4, 'members of level 3 write the same rows')
-    }
-  },
-)
+t.test('a number that only living holders give back is never skipped', async (t) => {
+  const { b } = begin()
+  for (let failure = 0; failure < 6; failure++) settle(b, 'rollback', granted(b.reserve('v', 'nf')))
+  t.equal(granted(b.reserve('v', 'nf')).value, '000001')
+})
 
 t.test('a suspect number that is used or declared leaves nothing behind', async (t) => {
-  const { world, a, b } = at(featureLevel)
+  const { world, a, b } = begin()
   for (let times = 0; times < 4; times++) a.reserve('u', 'nf')
   world.expire(a)
   settle(b, 'confirm', granted(b.reserve('v', 'nf')))
@@ -120,7 +84,7 @@ t.test('a suspect number that is used or declared leaves nothing behind', async 
 })
 
 t.test('a suspect number stays suspect while it waits for a database', async (t) => {
-  const { world, a, b } = at(6)
+  const { world, a, b } = begin()
   a.reserve('u', 'nf')
   world.expire(a)
   const number = granted(b.reserve('v', 'nf', { database: DATABASE, ttlMs: 10 }))
@@ -128,11 +92,11 @@ t.test('a suspect number stays suspect while it waits for a database', async (t)
   world.failOver()
   settle(b, 'rollback', number, { database: DATABASE })
   for (let failure = 0; failure < 3; failure++) settle(b, 'rollback', granted(b.reserve('v', 'nf')))
-  t.equal(world.ledger.numbersSetAside, 1)
+  t.equal(granted(b.reserve('v', 'nf')).value, '000002', 'it is passed over after three failures')
 })
 
 t.test('the database cannot give back a number whose document was sent', async (t) => {
-  const { world, a, b } = at(featureLevel)
+  const { world, a, b } = begin()
   const early = granted(a.reserve('u', 'nf', { database: DATABASE }))
   const late = granted(a.reserve('u', 'nf', { database: DATABASE, ttlMs: 10 }))
   world.pass(11)
@@ -144,7 +108,7 @@ t.test('the database cannot give back a number whose document was sent', async (
 })
 
 t.test('a table may be pruned only up to the oldest open reservation', async (t) => {
-  const { world, a } = at(featureLevel)
+  const { world, a } = begin()
   const before = () => doubts(world, { database: DATABASE }).settledBeforeMs
   const number = granted(a.reserve('u', 'nf', { database: DATABASE, ttlMs: 1_000 }))
   world.pass(500)
@@ -156,7 +120,7 @@ t.test('a table may be pruned only up to the oldest open reservation', async (t)
 })
 
 t.test('a program may list the numbers of its database that are still reserved', async (t) => {
-  const { world, a } = at(featureLevel)
+  const { world, a } = begin()
   a.reserve('u', 'nf', { database: DATABASE })
   a.reserve('u', 'nf', { database: DATABASE, ttlMs: 10 })
   a.reserve('u', 'nf', { database: 8 })
@@ -169,7 +133,7 @@ t.test('a program may list the numbers of its database that are still reserved',
 })
 
 t.test('chained sequences and too many open numbers are refused', async (t) => {
-  const { a } = at(featureLevel, { doubtsMax: 1 })
+  const { a } = begin({ doubtsMax: 1 })
   a.do({ op: 'sequence.define', name: 'ft', spec: GAPLESS })
   a.do({ op: 'sequence.configure', name: 'ft', chained: true })
   t.equal(outcome(a.reserve('u', 'ft', { database: DATABASE })), 'invalid')
@@ -178,7 +142,7 @@ t.test('chained sequences and too many open numbers are refused', async (t) => {
 })
 
 t.test('a number in doubt is listed with the prefix that it was issued with', async (t) => {
-  const { world, a } = at(featureLevel)
+  const { world, a } = begin()
   const number = granted(a.reserve('u', 'nf'))
   t.equal(outcome(a.do({ op: 'sequence.define', name: 'nf', spec: { ...GAPLESS, prefix: 'A27-' } })), 'ok')
   world.failOver()
@@ -201,10 +165,10 @@ t.test('the key of a counter never changes, and tells names apart that a databas
 })
 
 t.test('a counter that the first release made with blanks counts for every spelling', async (t) => {
-  const { world, a } = at(2)
+  const { world, a } = begin({}, 2)
   const next = (company: string) => granted(a.reserve('u', 'nf', { scope: { company, branch: '' } })).value
   t.strictSame(['02 ', '03 ', '03 ', '03'].map(next), ['000001', '000001', '000002', '000001'])
-  world.raise(4)
+  world.raise()
   t.equal(next('02'), '000002')
   world.failOver()
   t.strictSame(['02', '02   ', '02 '].map(next), ['000003', '000004', '000005'])

@@ -9,8 +9,8 @@ import { type Client, FAST, GAPLESS, granted, outcome, refused, SCOPE, World } f
 const DATABASE = 7
 const padded = (number: number) => String(number).padStart(6, '0')
 
-function start(spec = GAPLESS, level?: number) {
-  const world = new World({}, level)
+function start(spec = GAPLESS) {
+  const world = new World()
   const a = world.open('a')
   a.do({ op: 'sequence.define', name: 'nf', spec })
   const records = () => {
@@ -212,15 +212,11 @@ t.test('the reports of several machines give the same result in any order, and r
 })
 
 t.test('a record does not reach across one of a value that counting leaves out', async (t) => {
-  const gapsAt = (level: number) => {
-    const { a, gaps } = start({ ...GAPLESS, digits: 'soma1', width: 2, start: '09' }, level)
-    issue(a, 'ccc')
-    report(a, { used: ['0A'] })
-    report(a, { used: ['09', '10', '11'] })
-    return gaps()
-  }
-  t.strictSame(gapsAt(8), ['09..09 used twice', '0A..0A used twice', '10..11 used twice'])
-  t.strictSame(gapsAt(7), ['09..11 used twice', '0A..0A used twice'], 'as the members of 0.4.0 record it')
+  const { a, gaps } = start({ ...GAPLESS, digits: 'soma1', width: 2, start: '09' })
+  issue(a, 'ccc')
+  report(a, { used: ['0A'] })
+  report(a, { used: ['09', '10', '11'] })
+  t.strictSame(gaps(), ['09..09 used twice', '0A..0A used twice', '10..11 used twice'])
 })
 
 t.test('no report throws, also with letters that counting leaves out', async (t) => {

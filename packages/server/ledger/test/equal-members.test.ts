@@ -54,15 +54,6 @@ t.test('a site that gives back nothing still refuses older units after a restart
   granted(world.open('agent').do(giveUp(world.wallMs)))
   world.failOver()
   t.strictSame([lend(world, 1, DAY_MS, world.wallMs - 1), lend(world, 1, DAY_MS)], [0, 1])
-
-  const upgraded = new LicenseWorld({}, 7)
-  granted(upgraded.open('agent').do(giveUp(upgraded.wallMs)))
-  t.notOk(
-    upgraded.rows().some(([key]) => key === 'G/units'),
-    'level 7 keeps the rows of its release',
-  )
-  upgraded.raise().failOver()
-  t.equal(lend(upgraded, 1, DAY_MS, upgraded.wallMs - 1), 0)
 })
 
 t.test('lent units of several products end in the order of the products', async (t) => {

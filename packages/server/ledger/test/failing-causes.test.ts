@@ -39,14 +39,6 @@ t.test('a number on a stored document is set aside at once, up to a limit', asyn
   t.strictSame(stopsOf(shop), ['numberFails 001002'])
 })
 
-t.test('members of level 7 ignore the cause', async (t) => {
-  const [shop, older] = [erp(7), erp(7)]
-  fail(shop, 'numberStored', 3)
-  fail(older, undefined, 3)
-  const rowsOf = ({ world }: Erp) => JSON.stringify(world.rows()).replace(/"body":-?\d+/g, '')
-  t.equal(rowsOf(shop), rowsOf(older))
-})
-
 t.test('five violated keys are a stop, and one step ends it', async (t) => {
   const shop = erp()
   shop.postMany(3)
@@ -81,7 +73,7 @@ for (const cause of ['other', undefined] as const) {
   })
 }
 
-t.test('programs that cannot look get past a stored number as in 0.4.0', async (t) => {
+t.test('programs that cannot look get past a stored number', async (t) => {
   const [named, lost, reporting] = [erp(), erp(), erp()]
   named.imported(1, 1)
   named.postMany(100, true, 'duplicateKey')

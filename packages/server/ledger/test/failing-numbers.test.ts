@@ -2,22 +2,6 @@ import t from 'tap'
 import { about, erp, randomOf, text } from './erp-kit.ts'
 import { granted, outcome } from './kit.ts'
 
-t.test('at level 6, imported numbers are set aside once a later number has succeeded', async (t) => {
-  const { world, draw, end, post, postMany, imported, setAside, attention } = erp(6)
-  postMany(3)
-  imported(4, 5)
-  for (const number of [draw(), draw(), draw()]) end(number, true)
-  let failed = 0
-  for (let at = 0; at < 50; at++) {
-    world.failOver()
-    if (!post()) failed += 1
-  }
-  t.ok(failed <= 18, `${failed} documents have failed`)
-  t.strictSame(setAside(), [4, 5])
-  t.match(attention()[0]!.setAside, { count: 2, value: '000004' })
-  t.equal(postMany(50), 0)
-})
-
 t.test('an application that draws one number at a time gets them in order, whatever fails', async (t) => {
   const { draw, end, documents } = erp()
   const random = randomOf(7)
@@ -38,39 +22,6 @@ t.test('a counter on which nothing succeeds is reported, and the cure frees it',
   granted(ensure(5))
   t.strictSame([postMany(20), setAside(), attention()], [0, [], []])
 })
-
-t.test('below level 6 the smallest free number is always next, and a jump leaves it', async (t) => {
-  const { world, postMany, imported, ensure } = erp(5)
-  imported(1, 2)
-  t.equal(postMany(50), 50)
-  ensure(2)
-  t.equal(postMany(5), 5)
-  t.notMatch(JSON.stringify(world.rows()), /rollbacks|jumpGapsFrom/)
-})
-
-for (const users of [6, 16]) {
-  t.test(`level 6, ${users} users with 30% of rollbacks: only imported numbers are set aside`, async (t) => {
-    const { world, draw, end, imported, setAside, postMany, hasNoHole } = erp(6)
-    const random = randomOf(users)
-    postMany(3)
-    imported(4, 8)
-    imported(500, 500)
-    const open = Array.from({ length: users }, draw)
-    for (let step = 0; step < 3_000; step++) {
-      const at = Math.floor(random() * users)
-      end(open[at]!, random() >= 0.3)
-      open[at] = draw()
-    }
-    for (const number of open) end(number, true)
-    world.failOver()
-    postMany(100)
-    t.strictSame(
-      setAside().sort((a, b) => a - b),
-      [4, 5, 6, 7, 8, 500],
-    )
-    t.ok(hasNoHole())
-  })
-}
 
 t.test('after any number of failures without a cause in the number, all numbers come back', async (t) => {
   for (const failures of [4, 5, 6, 20, 36, 37, 150, 210, 450]) {
@@ -107,17 +58,18 @@ t.test('no number is passed over if there is no other number', async (t) => {
     validUntil: '2027-01-01',
     attachment: '',
   }
-  const { send, draw, end } = erp(7)
+  const { send, draw, end } = erp()
   granted(send({ op: 'sequence.authorize', ...about, ranges: [range], reason: 'resolution 1' }))
   const [first, second] = [draw(), draw()]
-  end(first, false)
+  end(first, false, 'duplicateKey')
   end(second, true)
-  const values = Array.from({ length: 6 }, () => {
+  const next = (isGood: boolean) => {
     const number = draw()
-    end(number, false)
+    end(number, isGood, 'duplicateKey')
     return Number(number.value)
-  })
-  t.strictSame(values, [1, 1, 1, 1, 3, 1])
+  }
+  t.strictSame([next(false), next(true)], [1, 3], 'number 1 is passed over while 3 is left')
+  t.strictSame([next(false), next(false), next(false)], [1, 1, 1])
 })
 
 for (const op of ['sequence.ensureAtLeast', 'sequence.set'] as const) {

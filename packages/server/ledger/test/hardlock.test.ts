@@ -1,7 +1,7 @@
 import { generateKeyPairSync, randomBytes, sign } from 'node:crypto'
 import { claimBytes, type HardlockClaim, type Verifier } from '@tranca/license-key'
 import t from 'tap'
-import { lockOperation } from './kit.ts'
+import { lockOperation, outcome } from './kit.ts'
 import { checkin, checkout, emergencyBody, keyBody, LicenseWorld, take } from './license-kit.ts'
 
 /** A cluster in which all members are of this version. */
@@ -224,21 +224,33 @@ await t.test('only a leader with a hardlock leaves what its successor is checked
   t.match(ledBy(one), { ok: true })
 })
 
-await t.test('members of an older version take the word of a leader', async (t) => {
-  const { world, one, ledBy, gives } = licensedWorld(new LicenseWorld({}, 2))
+await t.test(
+  'an escrow of hashes is stored at level 9, and is gone and refused from level 10 on',
+  async (t) => {
+    const world = new LicenseWorld({}, 9)
+    const escrow = { challenge: 'one', term: 2, members: [1], hashes: 'many' }
+    const row = () => JSON.stringify(world.rows().find(([key]) => key === 'y/hardlocks')?.[1])
+    const propose = () =>
+      [
+        world.ledger.applyDuty({ op: 'hardlock.escrow', ...escrow, spent: ['old'] }),
+        world.ledger.applyDuty({ op: 'hardlock.enrolled', serial: 'soft-1', member: 1, spent: [] }),
+      ].map(outcome)
+    const missing = { missingSinceMs: 0, missingEndsMs: 0 }
+    t.strictSame(propose(), ['ok', 'noHardlock'])
+    world.failOver()
+    t.equal(row(), JSON.stringify({ escrows: [escrow], enrolled: [], spent: ['old'], ...missing }))
+    world.raise()
+    t.strictSame(propose(), ['noHardlock', 'noHardlock'])
+    world.failOver()
+    t.equal(row(), JSON.stringify({ enrolled: [], ...missing }))
+  },
+)
+
+await t.test('a rise of the feature level gives a leader no further time for its proof', async (t) => {
+  const { world, one, ledBy, gives } = licensedWorld(new LicenseWorld({}, 9))
   world.newLeader()
   world.pass(20_000)
-  t.equal(gives(), true)
-  const escrow = { challenge: 'one', term: 2, members: [1], hashes: 'many' }
-  const rowOfHardlocks = () => world.rows().find(([key]) => key === 'y/hardlocks')?.[1]
-  world.ledger.applyDuty({ op: 'hardlock.escrow', ...escrow, spent: ['old'] })
-  world.ledger.applyDuty({ op: 'hardlock.enrolled', serial: 'soft-1', member: 1, spent: [] })
-  const old = { enrolled: [['soft-1', 1]], missingSinceMs: 0, missingEndsMs: 0 }
-  t.strictSame(rowOfHardlocks(), { escrows: [escrow], spent: ['old'], ...old }, 'all write the same row')
-  world.raise(3)
-  t.match(rowOfHardlocks(), { escrows: { length: 0 }, spent: { length: 0 }, ...old })
-  t.equal(gives(), true, 'and it has some time to prove what nobody had asked for')
-  world.pass(15_000)
+  world.raise()
   t.match(gives(), noHardlock)
   ledBy(one)
   t.equal(gives(), true)

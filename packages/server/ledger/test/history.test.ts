@@ -1,9 +1,7 @@
-import { duties } from '@tranca/protocol'
 import t from 'tap'
 import type { HistoryLine } from '../src/contract.ts'
 import { restored } from '../src/index.ts'
 import { Ledger } from '../src/ledger.ts'
-import { HISTORY_LEVEL } from '../src/levels.ts'
 import { checkout, keyBody, LicenseWorld, rules, take } from './license-kit.ts'
 
 function lines(
@@ -92,14 +90,6 @@ await t.test('the oldest lines go first, and pages meet without a gap', async (t
   t.same(lines(world, { after: 1 }), [], 'gone meanwhile')
 })
 
-await t.test('no row is written that members of an older version cannot read', async (t) => {
-  t.equal(duties['history.written'].level, HISTORY_LEVEL)
-  const world = new LicenseWorld({}, HISTORY_LEVEL - 1)
-  world.ledger.applyDuty(member)
-  t.same(lines(world), [])
-  t.notOk(world.rows().some(([key]) => key.startsWith('j/')))
-})
-
 await t.test('neither incidents nor a member that keeps crashing push other lines out', async (t) => {
   const world = new LicenseWorld({ historyMax: 4 })
   world.ledger.applyDuty(member)
@@ -166,7 +156,6 @@ await t.test('the first entry of a cluster ends no outage', async (t) => {
   const ledger = new Ledger({ sink: { answer: () => {}, event: () => {} } })
   const starts = [1, 2].map((index) => {
     ledger.begin({ index, term: index, timeMs: index, wallMs: index * 9_000 })
-    ledger.applyDuty({ op: 'level.raised', level: 8 })
     ledger.applyDuty({ op: 'incident.changed', step: 'interrupted', incident: 'service stopped' })
     return ledger.incidents.open().map(({ sinceMs }) => sinceMs)
   })

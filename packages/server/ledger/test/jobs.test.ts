@@ -11,8 +11,8 @@ const MORE_BOUND = 9
 const DAY_MS = 86_400_000
 
 /** Each branch has a confirmed number, a free one, a reserved one, and one that its database records. */
-function company(stepMax: number, level?: number) {
-  const world = new World({ stepMax }, level)
+function company(stepMax: number) {
+  const world = new World({ stepMax })
   const [retail, shop] = [tenant(world, 'retail'), tenant(world, 'shop')]
   for (const branch of BRANCHES) {
     post(retail, 'nf', branch, { database: 1 })
@@ -156,8 +156,7 @@ t.test('an upgrade in steps gives the counters of all namespaces what it gives t
         granted(send({ op: 'sequence.rollback', ...about('nf', branch), value: '000001' }))
       }
     }
-    world.begin()
-    world.ledger.applyDuty({ op: 'level.raised', level: 7 })
+    world.raise()
     const steps = finishJobs(world, () => world.failOver())
     return { steps, counters: world.rows().filter(([key]) => key.startsWith('c/')) }
   })
@@ -203,44 +202,17 @@ for (const stepMax of [STEP, 1_000]) {
   )
 }
 
-t.test(
-  'below level 8, while counters are being held, none of them issues a number or can be released',
-  async (t) => {
-    const { world } = company(STEP, 7)
-    setBack(world)
-    const senders = ['retail', 'shop'].map((namespace) => tenant(world, namespace))
-    const seen = new Set<string>()
-    finishJobs(world, () => {
-      for (const send of senders)
-        for (const branch of [...BRANCHES, '0101']) seen.add(outcome(post(send, 'nf', branch)))
-      t.equal(outcome(accept(senders[1]!)), 'namespaceBusy')
-      t.equal(
-        outcome(world.query({ op: 'sequence.list', namespace: 'shop', prefix: '', limit: 9 })),
-        'namespaceBusy',
-      )
-      t.equal(outcome(lock(senders[1]!, 'stock')), 'ok')
-    })
-    t.strictSame(
-      [...seen].filter((one) => one !== 'sequenceHeld'),
-      ['namespaceBusy'],
-    )
-    t.equal(world.ledger.counts().held, BRANCHES.length + 1)
-  },
-)
-
 t.test('a call that found its namespace busy is executed when it is repeated', async (t) => {
-  for (const level of [7, 8]) {
-    const { world } = company(STEP, level)
-    granted(copy(tenant(world, 'erp')))
-    const remote = world.openRemote('gateway')
-    const draw = () => remote.call('ab', { op: 'sequence.reserve', ...about('nf', 'b1') })
-    const first = draw()
-    world.pass(8_000)
-    t.equal(outcome(first ?? world.answerOf(remote, 1)), 'namespaceBusy')
-    world.failOver()
-    finishJobs(world)
-    t.equal(outcome(draw()), 'ok')
-  }
+  const { world } = company(STEP)
+  granted(copy(tenant(world, 'erp')))
+  const remote = world.openRemote('gateway')
+  const draw = () => remote.call('ab', { op: 'sequence.reserve', ...about('nf', 'b1') })
+  const first = draw()
+  world.pass(8_000)
+  t.equal(outcome(first ?? world.answerOf(remote, 1)), 'namespaceBusy')
+  world.failOver()
+  finishJobs(world)
+  t.equal(outcome(draw()), 'ok')
 })
 
 const draw = (send: Tenant, branch = 'b1') => send({ op: 'sequence.reserve', ...about('nf', branch) })

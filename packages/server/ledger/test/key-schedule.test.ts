@@ -124,7 +124,6 @@ await t.test(
     const [older, later] = [key(1, '2026-01-01', '2030-01-01', 9), key(4, '2027-02-01', '2028-01-31', 5)]
     const world = new December([older, CORRECTION, later], 5)
     t.equal(world.shown, '4 restricted 5')
-    t.equal(outcome(world.install(CORRECTION)), 'keyOlder')
     world.raise()
     t.equal(outcome(world.install(older)), 'keyOlder')
     granted(world.install(CORRECTION))
@@ -160,10 +159,8 @@ await t.test('the hardlocks are those of the newest key that has begun', async (
 const capacity = { 'extra.2026-12-15.2027-01-15': 2, 'extra.2027-01-10.2027-01-20': 1 }
 const CLOSING = keyBody([{ id: 1, quantity: 1, capacity }], {}, { validUntil: '2027-12-31' })
 
-await t.test('extra units begin and end on their days, from level 6 on', async (t) => {
-  const world = new December([CLOSING], 5)
-  t.equal(world.shown, '1 valid 1')
-  world.raise()
+await t.test('extra units begin and end on their days', async (t) => {
+  const world = new December([CLOSING])
   const totals = ['09', '10', '15', '16', '20', '21'].map((date) => {
     world.goTo(`2027-01-${date}`).failOver()
     return world.view(1).total

@@ -1,7 +1,7 @@
 // A small world around a ledger, so that a test reads as a story.
 
 import { crc32 } from 'node:zlib'
-import { type CommandRequest, featureLevel, type ReadRequest } from '@tranca/protocol'
+import { type CommandRequest, featureLevel, levelMin, type ReadRequest } from '@tranca/protocol'
 import { testSeed } from '@tranca/tool/random'
 import type { LockMode, Scope, SequenceSpec } from '../src/contract.ts'
 import {
@@ -12,6 +12,7 @@ import {
   type Result,
   type RowEntry,
 } from '../src/index.ts'
+import { frozenBuild } from './frozen-build.ts'
 
 export const WALL = Date.UTC(2026, 10, 21, 15, 0)
 
@@ -35,20 +36,27 @@ export class World {
   #index = 0
   #keys = 0
 
-  /** @param level only a test of an old rule or of an upgrade names one */
+  /**
+   * @param level below `levelMin`, the converter's ledger plays the cluster until {@link raise}. Use that only to make
+   *   the rows of an earlier release.
+   */
   constructor(limits: Partial<Limits> = {}, level: number = featureLevel) {
     this.limits = limits
-    this.ledger = new Ledger({ sink: this, limits })
+    this.ledger = new (ledgerOf(level))({ sink: this, limits })
     this.begin()
     this.ledger.applyDuty({ op: 'leader.start', node: 1, nonce: 'c0ffee' })
     this.ledger.applyDuty({ op: 'level.raised', level })
   }
 
-  /** All members have been upgraded. The ledger ignores a lower level, so a test that asks for one would test nothing. */
-  raise(level: number = featureLevel): this {
-    if (level < this.ledger.level) throw new Error(`level ${level}: expected at least ${this.ledger.level}`)
+  /** All members have been upgraded. Old rows go through the converter's ledger to the live one, as in a member. */
+  raise(): this {
     this.begin()
-    this.ledger.applyDuty({ op: 'level.raised', level })
+    if (this.ledger.level < levelMin) {
+      this.ledger.applyDuty({ op: 'level.raised', level: levelMin })
+      this.#restart()
+      this.begin()
+    }
+    this.ledger.applyDuty({ op: 'level.raised', level: featureLevel })
     this.ledger.checkInvariants()
     return this
   }
@@ -147,16 +155,24 @@ export class World {
 
   /** The leader is gone; another node goes on with what is on the disk after a checkpoint. */
   failOver(): void {
+    this.#restart()
+    this.newLeader()
+  }
+
+  #restart(): void {
     this.checkpoint()
     this.checkStored()
     const rows = [...this.#disk].reverse().map(([key, value]) => ({ key, value: JSON.parse(value) }))
     const { usedBytes } = this.ledger.capacity()
-    this.ledger = Ledger.restore(rows, { sink: this, limits: this.limits })
+    this.ledger = ledgerOf(this.ledger.level).restore(rows, { sink: this, limits: this.limits })
     const restoredBytes = this.ledger.capacity().usedBytes
     if (restoredBytes !== usedBytes)
       throw new Error(`${usedBytes} bytes were counted, and the rows have ${restoredBytes}`)
-    this.newLeader()
   }
+}
+
+function ledgerOf(level: number): typeof Ledger {
+  return level < levelMin ? frozenBuild().Ledger : Ledger
 }
 
 export class Client {

@@ -5,8 +5,8 @@ import { checkin, checkout, keyBody, LicenseWorld, take } from './license-kit.ts
 const cores = (id: number, quantity: number) => ({ id, quantity, nature: 'processing' })
 const wait = (host: string, units: number) => ({ owner: host, host, units, waitMs: -1 })
 
-function contract(level?: number) {
-  const world = new LicenseWorld({}, level)
+function contract() {
+  const world = new LicenseWorld()
   granted(world.install(keyBody([cores(1, 8), cores(2, 16)], { server: [1, 2] })))
   return { world, client: world.open('erp') }
 }
@@ -37,18 +37,14 @@ t.test('a request that waits for a larger product of its list keeps nobody from 
   t.equal(granted(world.answerOf(client, large)).product, 2)
 })
 
-t.test('a smaller key, or the upgrade to level 8, ends such a wait', async (t) => {
-  for (const level of [7, 8]) {
-    const { world, client } = contract(level)
-    take(client, 1, wait('first', 1))
-    checkout(client, 1, wait('whole', 8))
-    checkout(client, 1, wait('small', 2))
-    granted(world.install(keyBody([cores(1, 4)], {}, { serial: 2 })))
-    t.equal(world.answers.length, level === 7 ? 0 : 2)
-    world.raise(8)
-    t.strictSame(
-      world.answers.map(({ result }) => outcome(result)),
-      ['exhausted', 'ok'],
-    )
-  }
+t.test('a smaller key ends such a wait', async (t) => {
+  const { world, client } = contract()
+  take(client, 1, wait('first', 1))
+  checkout(client, 1, wait('whole', 8))
+  checkout(client, 1, wait('small', 2))
+  granted(world.install(keyBody([cores(1, 4)], {}, { serial: 2 })))
+  t.strictSame(
+    world.answers.map(({ result }) => outcome(result)),
+    ['exhausted', 'ok'],
+  )
 })

@@ -2,7 +2,6 @@
 import { readFileSync } from 'node:fs'
 import type { Feature, Module } from '@tranca/license-key'
 import t from 'tap'
-import { COUNTING_LEVEL, FEATURE_LEVEL } from '../src/levels.ts'
 import { type Client, outcome } from './kit.ts'
 import { checkin, checkout, keyBody, LicenseWorld, type Product, take, twice } from './license-kit.ts'
 
@@ -22,9 +21,8 @@ const sample = read('catalog.json')
 function licensed(
   { products, features, modules }: Catalog,
   quantities: Readonly<Record<number, number>>,
-  level?: number,
 ): { readonly world: LicenseWorld; readonly erp: Client } {
-  const world = new LicenseWorld({}, level)
+  const world = new LicenseWorld()
   const bought = products.filter(({ id }) => id in quantities)
   const withUnits = bought.map((product) => ({ ...product, quantity: quantities[product.id]! }))
   t.equal(outcome(world.install(keyBody(withUnits, {}, { features, modules }))), 'ok')
@@ -56,19 +54,17 @@ function usage(world: LicenseWorld, by: 'feature' | 'product' | 'user'): Record<
 }
 
 await t.test('the field catalog counts by modules and business groups', async (t) => {
-  for (const level of [COUNTING_LEVEL, FEATURE_LEVEL]) {
-    const { world, erp } = licensed(field, { 4000: 2, 4134: 1, 4161: 1, 4177: 100 }, level)
-    const ana = { user: 'ana', group: '01' }
-    t.equal(answer(erp, '', { ...ana, module: 7 }), '4177 inUse', 'payroll')
-    t.equal(answer(erp, 'fiscal', ana), '4134 inUse')
-    t.equal(answer(erp, 'accounting', ana), '4134 waived', 'one unit for fiscal and accounting')
-    t.equal(answer(erp, '', { user: 'ana', group: '02', module: 34 }), '4134 waived')
-    t.equal(answer(erp, 'erp', ana), '4000 inUse')
-    t.equal(answer(erp, 'development', ana), '4000 inUse', 'another business group, another unit')
-    t.equal(world.used(4000), 2)
-    t.equal(answer(erp, '', { user: 'bia', module: 9 }), '4161 inUse')
-    t.equal(answer(erp, 'fiscal', { user: 'carla' }), 'exhausted', 'payroll on demand is no fiscal user')
-  }
+  const { world, erp } = licensed(field, { 4000: 2, 4134: 1, 4161: 1, 4177: 100 })
+  const ana = { user: 'ana', group: '01' }
+  t.equal(answer(erp, '', { ...ana, module: 7 }), '4177 inUse', 'payroll')
+  t.equal(answer(erp, 'fiscal', ana), '4134 inUse')
+  t.equal(answer(erp, 'accounting', ana), '4134 waived', 'one unit for fiscal and accounting')
+  t.equal(answer(erp, '', { user: 'ana', group: '02', module: 34 }), '4134 waived')
+  t.equal(answer(erp, 'erp', ana), '4000 inUse')
+  t.equal(answer(erp, 'development', ana), '4000 inUse', 'another business group, another unit')
+  t.equal(world.used(4000), 2)
+  t.equal(answer(erp, '', { user: 'bia', module: 9 }), '4161 inUse')
+  t.equal(answer(erp, 'fiscal', { user: 'carla' }), 'exhausted', 'payroll on demand is no fiscal user')
 })
 
 await t.test('programs that were written for the field catalog without modules keep working', async (t) => {
@@ -99,8 +95,6 @@ await t.test('programs that were written for the field catalog without modules k
   const issued = licensed({ products: field.products, features: field.features }, { 4000: 2 }).erp
   const groups = ['01', '01', '02'].map((group) => answer(issued, 4000, { user: 'ana', group }))
   t.strictSame(groups, ['4000 inUse', '4000 waived', '4000 inUse'], 'a key without modules counts as before')
-  const before = licensed(field, { 4000: 1 }, COUNTING_LEVEL).erp
-  t.equal(answer(before, 4000, { user: 'ana' }), 'invalid', 'members of the version before decide the same')
   t.equal(
     answer(licensed(sample, { 10: 1 }).erp, 10, { user: 'ana' }),
     'invalid',
@@ -177,18 +171,4 @@ await t.test('the time of a shared unit counts once, for the feature that took i
   checkin(erp, first)
   world.pass(HOUR)
   t.strictSame(usage(world, 'feature'), { 'accounting/4000': [0, 1, 0, 0], 'fiscal/4000': [1, 1, 1, 0] })
-})
-
-await t.test('use by feature is stored only when all members know it', async (t) => {
-  const { world, erp } = licensed(field, { 4001: 1 }, COUNTING_LEVEL)
-  const old = take(erp, 'reports', { user: 'u1' })
-  checkout(erp, 'api', { user: 'u1' })
-  const stored = world.rows().filter(([key]) => /^[ht]\//.test(key))
-  t.notMatch(JSON.stringify(stored), /feature|reports|api/)
-  world.raise(FEATURE_LEVEL)
-  world.pass(HOUR)
-  checkin(erp, old)
-  take(erp, 'portals', { user: 'u1' })
-  world.failOver()
-  t.strictSame(usage(world, 'feature'), { 'portals/4001': [0, 1, 1, 0] })
 })

@@ -172,7 +172,7 @@ await t.test('who was unassigned does not come back where only an administrator 
   t.equal(outcome(checkout(erp, 'hr', { user: 'ana' })), 'ok')
 })
 
-await t.test('a user who has a unit is known by any spelling from the new level on', async (t) => {
+await t.test('a user whose unit an earlier release stored is known by any spelling', async (t) => {
   const made = new LicenseWorld({}, 2)
   granted(made.install(keyBody([FULL])))
   const erp = made.open('erp')

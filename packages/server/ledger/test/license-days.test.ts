@@ -6,8 +6,8 @@ import { checkin, checkout, keyBody, LicenseWorld, rules, type Taken, take } fro
 
 const DAY_MS = 86_400_000
 
-function worldOf(quantity: number, consumerKey: readonly string[] = ['user'], level?: number) {
-  const world = new LicenseWorld({}, level)
+function worldOf(quantity: number, consumerKey: readonly string[] = ['user']) {
+  const world = new LicenseWorld()
   const install = (units: number, serial: number) =>
     world.install(
       keyBody([{ id: 10, quantity: units, consumerKey }], {}, { serial, validUntil: '2029-12-31' }),
@@ -91,12 +91,10 @@ await t.test('each day has its own contract, and a day without service is unknow
   )
 })
 
-await t.test('days are kept from level 8, for 13 months, unless no usage is kept', async (t) => {
-  const { world, erp, report, nextDay } = worldOf(1, ['user'], 7)
+await t.test('days are kept for 13 months, unless no usage is kept', async (t) => {
+  const { world, erp, report, nextDay } = worldOf(1)
   const stored = () => world.rows().filter(([key]) => key.startsWith('N/')).length
   take(erp, 10)
-  t.equal(stored(), 0)
-  world.raise()
   for (let day = 0; day < 400; day++) nextDay()
   t.strictSame([stored(), report().days.length], [397, 397])
   world.pass(1_000 * DAY_MS)

@@ -14,8 +14,6 @@ interface Setup {
   readonly quantity: number
   readonly isByUser: boolean
   readonly isReused: boolean
-  /** All members know the rules that need nobody's good will. */
-  readonly isStrict: boolean
 }
 
 interface Wish {
@@ -66,7 +64,7 @@ class Model {
   }
 
   judge(wish: Wish): Answer {
-    if (this.setup.isStrict && this.setup.isByUser && wish.user === '') return 'invalid'
+    if (this.setup.isByUser && wish.user === '') return 'invalid'
     const own = this.held.find((place) => place.key !== undefined && place.key === wish.user)
     const need = wish.units - (own?.units ?? 0)
     if (need <= 0) return 'waived'
@@ -234,7 +232,7 @@ const step: fc.Arbitrary<Step> = fc.oneof(
 const groupOf = (user: number): string => (user < 3 ? 'people' : 'ws')
 
 class Run {
-  readonly world = new LicenseWorld({}, 1)
+  readonly world = new LicenseWorld()
   readonly client: Client
   readonly model: Model
   /** Number of the grant, by request. */
@@ -246,7 +244,6 @@ class Run {
     this.model = new Model(setup)
     const reuse = setup.isReused ? { reuse: { windowMs: WINDOW_MS, from: 'release' } } : {}
     const consumerKey = setup.isByUser ? ['user'] : []
-    if (setup.isStrict) this.world.raise()
     this.world.install(keyBody([{ id: PRODUCT, quantity: setup.quantity, consumerKey, ...reuse }]))
     this.client = this.world.open('erp')
   }
@@ -282,7 +279,7 @@ class Run {
     const { client, model } = this
     const owner = `u${user}`
     const said = { own: owner, upper: owner.toUpperCase(), missing: '' }[spelling]
-    const counted = model.setup.isStrict ? said.toLowerCase() : said
+    const counted = said.toLowerCase()
     const wish: Wish = { owner, user: counted, group: groupOf(user), units, priority, id: client.id + 1 }
     this.#wishes.set(wish.id, wish)
     const expected = model.ask(wish)
@@ -295,7 +292,7 @@ class Run {
       waitMs: wait ? -1 : 0,
     })
     const isGranted = expected === 'inUse' || expected === 'waived'
-    const isBeyondTotal = model.setup.isStrict && units > model.setup.quantity
+    const isBeyondTotal = units > model.setup.quantity
     if (wait && !isGranted && expected !== 'invalid' && !isBeyondTotal) {
       equal(outcome(result), 'waits')
       model.queue.push(wish)
@@ -350,7 +347,6 @@ await t.test('check-outs, queues, rules and reuse are as a plain model says', as
     quantity: fc.integer({ min: 1, max: 6 }),
     isByUser: fc.boolean(),
     isReused: fc.boolean(),
-    isStrict: fc.constantFrom(true, true, true, false),
   })
   const property = fc.property(setup, fc.array(step, { maxLength: 120, size: 'max' }), (chosen, steps) => {
     const run = new Run(chosen)

@@ -7,8 +7,8 @@ import { checkin, checkout, keyBody, LicenseWorld, type Product, rules, take, tw
 const REQUEST = { user: 'request', host: 'web-1', hostAddress: '10.1.2.3', isRequest: true }
 const NAMED = { id: 16, nature: 'named', quantity: 3 }
 
-function licensed(products: readonly Product[], level?: number) {
-  const world = new LicenseWorld({}, level)
+function licensed(products: readonly Product[]) {
+  const world = new LicenseWorld()
   granted(world.install(keyBody(products, { web: products.map(({ id }) => id) })))
   return { world, gate: world.open('gate'), erp: world.open('erp') }
 }
@@ -103,18 +103,4 @@ await t.test('a refusal is explained as that of a request', async (t) => {
   })
   const asked = { op: 'license.explain', feature: 'web', product: 0, group: '', company: '' } as const
   t.equal(world.read({ ...asked, ...REQUEST }).would, 'refuse')
-})
-
-await t.test('below level 8 the fields change no answer and no row', async (t) => {
-  const rowsWith = (fields: object) => {
-    const { world, gate } = licensed([{ ...NAMED, quantity: 1 }], 7)
-    const who = { user: 'request', host: 'web-1', ...fields }
-    take(gate, 'web', who)
-    checkout(gate, 'web', { ...who, user: 'refused' })
-    checkout(gate, 'web', { ...who, user: 'waits', waitMs: 60_000 })
-    const rows = world.rows().filter(([key]) => /^[tdew]\//.test(key))
-    // `body` is a checksum of the request's bytes, which older members compute in the same way.
-    return rows.map(([key, row]) => [key, { ...(row as object), body: 0 }])
-  }
-  t.strictSame(rowsWith(REQUEST), rowsWith({}))
 })

@@ -2,7 +2,7 @@
 // Everything at once: two ledgers get the same random commands, one of them fails over now and then. Their
 // answers, events and rows must be equal, and the invariants true, at every step.
 
-import { type CommandRequest, featureLevel } from '@tranca/protocol'
+import { type CommandRequest, featureLevel, levelMin } from '@tranca/protocol'
 import * as fc from 'fast-check'
 import t from 'tap'
 import type { LicenseRule } from '../src/contract.ts'
@@ -105,7 +105,7 @@ const command = fc.record({
 type Command = typeof command extends fc.Arbitrary<infer C> ? C : never
 
 class Side {
-  readonly world = new LicenseWorld({}, 1)
+  readonly world: LicenseWorld
   readonly clients: Client[] = []
   readonly log: string[] = []
   #serial = 1
@@ -113,7 +113,7 @@ class Side {
   #version = 0
 
   constructor(level: number) {
-    this.world.raise(level)
+    this.world = new LicenseWorld({}, level)
     this.world.install(keyBody(products(4, false), FEATURES))
     for (const name of ['erp', 'rest', 'dbaccess']) this.clients.push(this.world.open(name))
   }
@@ -142,7 +142,7 @@ class Side {
     } else if (kind === 'restrict') {
       world.begin()
       this.#note(world.ledger.applyDuty({ op: 'license.restrict', reason: b === 0 ? 'hash' : '' }))
-    } else if (kind === 'raise') world.raise(b < 2 ? Math.max(3, world.ledger.level) : featureLevel)
+    } else if (kind === 'raise') world.raise()
     else if (kind === 'expire') {
       if (a > 5) return
       const at = b % this.clients.length
@@ -241,7 +241,7 @@ class Side {
 
 await t.test('a failover anywhere changes no answer, event or row', async (t) => {
   const many = fc.array(command, { maxLength: 90, size: 'max' })
-  const property = fc.property(many, fc.constantFrom(1, 3, featureLevel, featureLevel), (commands, level) => {
+  const property = fc.property(many, fc.constantFrom(levelMin, featureLevel), (commands, level) => {
     const calm = new Side(level)
     const moved = new Side(level)
     for (const each of commands) {

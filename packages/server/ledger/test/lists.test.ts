@@ -23,7 +23,7 @@ t.test('pages have each wanted row once and in order, however the table is order
   )
   for (const { step, Table } of cases) {
     const order = Array.from({ length: count }, (_, at) => (at * step) % count)
-    const table = new Table<{ key: string; at: number }>(new Namespaces({ level: 1 }), 'locks', 1)
+    const table = new Table<{ key: string; at: number }>(new Namespaces(), 'locks', 1)
     for (const at of order)
       for (const key of ['erp', 'erp2'].map((space) => nameKey(space, nameAt(at))))
         table.set(key, { key, at })

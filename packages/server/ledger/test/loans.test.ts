@@ -85,18 +85,11 @@ for (const kind of KINDS) {
     const { world, erp, borrow } = setUp({ ...kind, quantity: 4 }, { level: 5 })
     take(erp, 4000, who('u1'))
     for (const user of ['u1', 'u2', 'u2']) granted(borrow(user))
-    world.raise(6).failOver()
+    world.raise().failOver()
     take(erp, 4000, who('u2'))
     t.equal(world.used(4000), 2)
   })
 }
-
-await t.test('level 5 counts as its release does', async (t) => {
-  const { world, erp, borrow } = setUp({}, { level: 5 })
-  take(erp, 4000, who('u1'))
-  granted(borrow('u1'))
-  t.equal(world.used(4000), 2)
-})
 
 await t.test('a feature takes the borrowed unit before a free one of another product', async (t) => {
   const { world, erp, admin, borrow } = setUp({}, { key: MODULES })

@@ -38,15 +38,10 @@ await t.test('only a holder whose session has no connection gets a lease', async
   t.equal(world.ledger.liveSession(job.session)?.minLifeMs, undefined)
 })
 
-await t.test('from level 9, leases do not take the last session of a namespace', async (t) => {
-  const filled = (level: number) => {
-    const world = new World({ sessionsMax: 2 }, level)
-    for (let at = 0; at < 2; at++) world.openRemote('lease')
-    t.throws(() => world.openRemote('lease'), /sessionsExceeded/)
-    return world
-  }
-  t.throws(() => filled(8).open('erp'), /sessionsExceeded/)
-  const world = filled(9)
+await t.test('leases do not take the last session of a namespace', async (t) => {
+  const world = new World({ sessionsMax: 2 })
+  for (let at = 0; at < 2; at++) world.openRemote('lease')
+  t.throws(() => world.openRemote('lease'), /sessionsExceeded/)
   world.failOver()
   t.match(world.ledger.capacity().nearLimits, [{ limit: 'sessionsMax', count: 2 }])
   t.strictSame(

@@ -2,9 +2,6 @@ import type { CommandRequest } from '@tranca/protocol'
 import t from 'tap'
 import { granted, lockOperation, outcome, refused, WALL, World } from './kit.ts'
 
-/** The last level at which a cycle through a place in a queue has a victim. */
-const STRICT_QUEUE_LEVEL = 7
-
 await t.test(
   'a try is granted with a fencing token that only grows, or refused with the holder',
   async (t) => {
@@ -254,56 +251,59 @@ await t.test('deadlock: found also when a grant to a waiting owner closes the ci
 })
 
 await t.test('deadlock: found also behind one who waits in the queue for what it shares', async (t) => {
-  const world = new World({}, STRICT_QUEUE_LEVEL)
+  const world = new World()
   const [a, b, c, d] = [world.open('a'), world.open('b'), world.open('c'), world.open('d')]
   a.lock('u', 'A')
   b.lock('u', 'B')
-  world.open('e').lock('u', 'C')
+  const e = world.open('e')
+  e.lock('u', 'C')
   t.equal(outcome(c.lock('u', 'A', -1, 'shared')), 'waits')
   t.equal(outcome(d.lock('u', ['A', 'B'], -1)), 'waits')
   t.equal(outcome(c.lock('u', ['A', 'C'], -1, 'shared')), 'waits')
   a.unlock('u', 'A')
   t.equal(outcome(world.answerOf(c, 1)), 'ok')
-  t.equal(outcome(b.lock('u', ['A', 'C'], -1, 'shared')), 'deadlock', 'd is ahead, and waits for B')
+  t.equal(outcome(b.lock('u', ['A', 'C'], -1, 'shared')), 'waits')
+  e.unlock('u', 'C')
+  t.equal(outcome(world.answerOf(b, 2)), 'ok', 'it has passed d, which waits for B')
 })
 
 await t.test('deadlock: found also when a lock is given back that the same owner waits for', async (t) => {
-  const world = new World({}, STRICT_QUEUE_LEVEL)
+  const world = new World()
   const [a, b, c] = [world.open('a'), world.open('b'), world.open('c')]
   a.lock('u', ['A', 'B'])
   c.lock('u', 'C')
   t.equal(outcome(b.lock('u', ['A', 'B'], -1)), 'waits')
   t.equal(outcome(a.lock('u', ['A', 'C'], -1)), 'waits', 'another thread; A is its own')
   a.unlock('u', 'A')
-  t.equal(outcome(world.answerOf(a, 2)), 'deadlock', 'behind b, which waits for B')
+  c.unlock('u', 'C')
+  t.equal(outcome(world.answerOf(a, 2)), 'ok', 'it has passed b, which waits for B')
 })
 
 await t.test('deadlock: found also behind the one who gave a lock back', async (t) => {
-  const world = new World({}, STRICT_QUEUE_LEVEL)
+  const world = new World()
   const [a, b, c] = [world.open('a'), world.open('b'), world.open('c')]
-  world.open('d').lock('u', 'B')
+  const d = world.open('d')
+  d.lock('u', 'B')
   a.lock('u', 'A', 0, 'shared')
   c.lock('u', 'A', 0, 'shared')
   t.equal(outcome(b.lock('u', 'A', -1)), 'waits')
   t.equal(outcome(a.lock('u', ['A', 'B'], -1, 'shared')), 'waits', 'another thread; A is its own')
   t.equal(outcome(c.lock('u', 'B', -1)), 'waits', 'behind a')
   a.unlock('u', 'A')
-  t.same(refused(world.answerOf(c, 2)!).cycle, [
-    { session: a.session, owner: 'u', name: 'A' },
-    { session: b.session, owner: 'u', name: 'A' },
-    { session: c.session, owner: 'u', name: 'B' },
-  ])
+  d.unlock('u', 'B')
+  t.equal(outcome(world.answerOf(c, 2)), 'ok', 'it has passed a, which waits behind b for its share of A')
 })
 
 await t.test('deadlock: found also when a shared lock is upgraded', async (t) => {
-  const world = new World({}, STRICT_QUEUE_LEVEL)
-  const [a, b] = [world.open('a'), world.open('b')]
-  world.open('c').lock('u', 'B')
+  const world = new World()
+  const [a, b, c] = [world.open('a'), world.open('b'), world.open('c')]
+  c.lock('u', 'B')
   a.lock('u', 'A', 0, 'shared')
   t.equal(outcome(b.lock('u', ['A', 'B'], -1, 'shared')), 'waits')
   t.equal(outcome(a.lock('u', 'B', -1, 'shared')), 'waits', 'another thread, behind b')
   t.equal(outcome(a.lock('u', 'A')), 'ok')
-  t.equal(outcome(world.answerOf(a, 2)), 'deadlock')
+  c.unlock('u', 'B')
+  t.equal(outcome(world.answerOf(a, 2)), 'ok', 'it has passed b, which waits for A')
 })
 
 await t.test('deadlock: found also when a total is lowered', async (t) => {
@@ -373,21 +373,24 @@ await t.test('deadlock: the lowest priority is the victim, also if it waits long
   t.equal(outcome(world.answerOf(b, 2)), 'ok')
 })
 
-await t.test('deadlock: a request that is free once the victim has left is granted at once', async (t) => {
-  const world = new World({}, STRICT_QUEUE_LEVEL)
-  const [a, b, c] = [world.open('a'), world.open('b'), world.open('c')]
-  a.lock('h', 'A', 0, 'shared')
-  c.lock('w', 'C')
-  t.equal(outcome(a.lock('h', 'C', -1)), 'waits')
-  t.equal(outcome(b.lock('x', 'A', -1, 'exclusive', -1)), 'waits')
-  // w stands behind x, x waits for h, h for w. Without x, w shares A with h.
-  t.same(granted(c.lock('w', 'A', -1, 'shared')), { token: 3, counts: [1] })
-  t.equal(outcome(world.answerOf(b, 1)), 'deadlock')
-  t.equal(world.answerOf(c, 2), undefined, 'answered by apply, not twice')
-})
+await t.test(
+  'deadlock: a request that is free once it has passed the queue is granted at once',
+  async (t) => {
+    const world = new World()
+    const [a, b, c] = [world.open('a'), world.open('b'), world.open('c')]
+    a.lock('h', 'A', 0, 'shared')
+    c.lock('w', 'C')
+    t.equal(outcome(a.lock('h', 'C', -1)), 'waits')
+    t.equal(outcome(b.lock('x', 'A', -1, 'exclusive', -1)), 'waits')
+    // w stands behind x, x waits for h, h for w. Ahead of x, w shares A with h.
+    t.same(granted(c.lock('w', 'A', -1, 'shared')), { token: 3, counts: [1] })
+    t.equal(outcome(world.answerOf(b, 1)), 'waits')
+    t.equal(world.answerOf(c, 2), undefined, 'answered by apply, not twice')
+  },
+)
 
 await t.test('deadlock: through the queue, and through permits that only one can give', async (t) => {
-  const world = new World({}, STRICT_QUEUE_LEVEL)
+  const world = new World()
   const [a, b, c] = [world.open('a'), world.open('b'), world.open('c')]
   a.lock('u', 'A', 0, 'shared')
   b.lock('v', 'B')
@@ -395,7 +398,8 @@ await t.test('deadlock: through the queue, and through permits that only one can
   // w waits only because v is ahead in the queue of A; u waits for w.
   c.lock('w', 'C')
   t.equal(outcome(c.lock('w', 'A', -1, 'shared')), 'waits')
-  t.equal(outcome(a.lock('u', 'C', -1)), 'deadlock')
+  t.equal(outcome(a.lock('u', 'C', -1)), 'waits')
+  t.equal(outcome(world.answerOf(c, 2)), 'ok', 'w has passed v')
 
   const world2 = new World()
   const [d, e] = [world2.open('d'), world2.open('e')]
@@ -427,13 +431,11 @@ await t.test(
   },
 )
 
-await t.test('codes: from level 9 on, the default limit counts for each owner', async (t) => {
-  const world = new World({}, 8)
+await t.test('codes: the default limit counts for each owner', async (t) => {
+  const world = new World()
   const server = world.open('a')
   const reserve = (owner: string, code: string) => server.do({ op: 'code.reserve', owner, code })
   for (let code = 0; code < 20; code++) granted(reserve(code === 0 ? 'bia' : 'ana', `k${code}`))
-  t.strictSame(refused(reserve('caio', 'c')), { max: 20 })
-  world.raise()
   t.equal(outcome(reserve('caio', 'c')), 'ok')
   t.equal(outcome(reserve('ana', 'her 20th')), 'ok')
   t.strictSame(refused(reserve('ana', 'her 21st')), { max: 20 })

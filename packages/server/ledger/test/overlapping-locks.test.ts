@@ -69,7 +69,7 @@ for (const tellsMode of [true, false]) {
   )
 }
 
-t.test('the token of an earlier hold is refused, and below level 8 every token but the last', async (t) => {
+t.test('the token of an earlier hold is refused', async (t) => {
   const client = new World().open('a')
   const stale = take(client, ['A'])
   granted(client.do({ op: 'holding.forceRelease', kind: 'lock', name: 'A', reason: 'it hangs' }))
@@ -77,12 +77,6 @@ t.test('the token of an earlier hold is refused, and below level 8 every token b
   take(client, ['A', 'B'])
   t.equal(outcome(send(client, 'lock.downgrade', stale)), 'notHolder')
   t.match(refused(send(client, 'lock.release', stale)).holders, [{ token: 3, firstToken: 2, count: 2 }])
-
-  const old = new World({}, 7).open('a')
-  const outer = take(old, ['A'], 'shared')
-  take(old, ['A', 'B'])
-  t.equal(outcome(send(old, 'lock.release', outer)), 'notHolder')
-  t.notMatch(JSON.stringify(old.world.rows()), /overlaps|firstToken/)
 })
 
 t.test(
@@ -163,12 +157,11 @@ t.test('a circle of long requests is found', async (t) => {
 t.test('a long wait keeps no lock whose task the client follows, unless it names that lock', async (t) => {
   const ofTask = (name: string, more: object) =>
     ({ ...lockOperation('u', name, -1), ofTask: true, ...more }) as CommandRequest
-  for (const [level, isNested, expected] of [
-    [8, false, []],
-    [7, false, ['deadlock']],
-    [8, true, ['deadlock']],
+  for (const [isNested, expected] of [
+    [false, []],
+    [true, ['deadlock']],
   ] as const) {
-    const world = new World({}, level)
+    const world = new World()
     const clients = [world.open('a'), world.open('b')]
     const tokens = clients.map((client, at) => {
       client.do(ofTask(`plain${at}`, {}))

@@ -1,10 +1,9 @@
 // Needs: time
+// Numbers that keep failing for clients that cannot check their documents. failing-causes.test.ts has the other clients.
 import t from 'tap'
-import { about, erp as erpAt, randomOf, text } from './erp-kit.ts'
+import { about, erp, randomOf, text } from './erp-kit.ts'
 import { GAPLESS, granted, SCOPE } from './kit.ts'
 
-/** The frozen rule. failing-causes.test.ts has today's. */
-const erp = (level = 7) => erpAt(level)
 type Erp = ReturnType<typeof erp>
 
 const DAY_MS = 86_400_000
@@ -25,7 +24,7 @@ function together({ draw, end }: Erp, areGood: readonly boolean[], evidence?: st
 function overtaken(level?: number): Erp {
   const shop = erp(level)
   shop.imported(1, 1)
-  together(shop, [true, true])
+  together(shop, [true, true], DUPLICATE)
   return shop
 }
 
@@ -58,7 +57,7 @@ t.test('abandoned reservations among rollbacks leave nothing in doubt', async (t
 
 t.test('a user who keeps an offered number open does not make its next offer rare', async (t) => {
   const shop = erp()
-  for (let round = 0; round < 5; round++) together(shop, [false, true])
+  for (let round = 0; round < 2; round++) together(shop, [false, true], DUPLICATE)
   shop.post()
   const kept = shop.draw()
   t.equal(kept.value, text(1))
@@ -100,10 +99,10 @@ t.test('numbers that were open together and fail together are no failing counter
 
 t.test('an imported number is offered ever more rarely, and a restart changes nothing', async (t) => {
   const [shop, restarted] = [overtaken(), overtaken()]
-  const first = Array.from({ length: 100 }, () => shop.post())
+  const first = Array.from({ length: 100 }, () => shop.post(true, DUPLICATE))
   const again = first.map(() => {
     restarted.world.failOver()
-    return restarted.post()
+    return restarted.post(true, DUPLICATE)
   })
   t.strictSame(again, first)
   const failed = [first.filter((isStored) => !isStored).length, shop.postMany(2_000)] as const
@@ -118,15 +117,6 @@ t.test('an imported number is offered ever more rarely, and a restart changes no
 })
 
 const imports: Record<string, (shop: Erp) => unknown> = {
-  'a block after a failing number': (shop) => {
-    shop.imported(1, 1)
-    shop.imported(3, 30)
-    together(shop, [true, true])
-  },
-  'every second number': (shop) => {
-    for (let number = 1; number < 100; number += 2) shop.imported(number, number)
-    together(shop, [true, true])
-  },
   'a number that a lost holder has committed': (shop) => shop.imported(1, shop.abandon().length),
   'a block that a lost holder has committed': (shop) => shop.imported(1, shop.abandon(100).length),
 }
@@ -140,6 +130,23 @@ for (const [what, prepare] of Object.entries(imports)) {
     t.strictSame(harmOf(shop), UNHARMED)
   })
 }
+
+t.test('a violated key gets a single user past scattered imports', async (t) => {
+  const everySecond = Array.from({ length: 50 }, (_, at) => [2 * at + 1, 2 * at + 1])
+  for (const ranges of [
+    [
+      [1, 1],
+      [3, 30],
+    ],
+    everySecond,
+  ]) {
+    const shop = erp()
+    for (const [from, to] of ranges) shop.imported(from!, to!)
+    const failed = [shop.postMany(1_500, true, DUPLICATE), shop.postMany(500, true, DUPLICATE)] as const
+    t.ok(failed[1] <= 10, `${failed} have failed`)
+    t.strictSame(harmOf(shop), UNHARMED)
+  }
+})
 
 t.test('a violated key gets a single user past an import', async (t) => {
   for (const [count, failures] of [
@@ -163,7 +170,8 @@ t.test('16 users with 30% of rollbacks get past imports, and leave no hole', asy
   const open = Array.from({ length: 16 }, shop.draw)
   for (let step = 0; step < 3_000; step++) {
     const at = Math.floor(random() * open.length)
-    shop.end(open[at]!, random() >= 0.3)
+    const isGood = random() >= 0.3
+    shop.end(open[at]!, isGood, isGood ? DUPLICATE : undefined)
     open[at] = shop.draw()
   }
   for (const number of open) shop.end(number, true)
@@ -212,11 +220,11 @@ t.test('a program that reports its largest number at each start makes no gap', a
 t.test('a trial of level 6 ends with the upgrade, and its number stays free', async (t) => {
   const shop = overtaken(6)
   shop.postMany(10)
-  shop.world.raise(7)
+  shop.world.raise()
   shop.world.failOver()
-  t.ok(shop.postMany(100) <= 15)
+  t.ok(shop.postMany(100, true, DUPLICATE) <= 15)
   t.strictSame(harmOf(shop), UNHARMED)
-  t.notMatch(JSON.stringify(shop.world.rows()), /rollbacks/)
+  t.notMatch(JSON.stringify(shop.world.rows()), /trial/)
 })
 
 t.test('a counter that was nearly used up needs no attention once its period is over', async (t) => {

@@ -1,4 +1,4 @@
-import { type CommandRequest, featureLevel } from '@tranca/protocol'
+import type { CommandRequest } from '@tranca/protocol'
 import t from 'tap'
 import { granted, lockOperation, outcome, World } from './kit.ts'
 
@@ -9,17 +9,12 @@ function locks(owner: string, names: string, more: object = {}): CommandRequest 
   return { ...lockOperation(owner, 'x', WAIT_MS), locks: list, ...more } as CommandRequest
 }
 
-t.test('a nested request passes one that waits for its outer lock, from level 8 on', async (t) => {
-  for (const [level, expected] of [
-    [7, 'deadlock'],
-    [featureLevel, 'ok'],
-  ] as const) {
-    const world = new World({}, level)
-    const [maria, joao] = [world.open('erp-1'), world.open('erp-2')]
-    maria.do(locks('maria', 'A'))
-    t.equal(outcome(joao.do(locks('joao', 'A B'))), 'waits')
-    t.equal(outcome(maria.do(locks('maria', 'A B'))), expected, `level ${level}`)
-  }
+t.test('a nested request passes one that waits for its outer lock', async (t) => {
+  const world = new World()
+  const [maria, joao] = [world.open('erp-1'), world.open('erp-2')]
+  maria.do(locks('maria', 'A'))
+  t.equal(outcome(joao.do(locks('joao', 'A B'))), 'waits')
+  t.equal(outcome(maria.do(locks('maria', 'A B'))), 'ok')
 })
 
 t.test('nobody else passes: not a holder of another lock, nor another task of the holder', async (t) => {

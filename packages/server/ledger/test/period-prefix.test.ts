@@ -53,7 +53,7 @@ t.test('a prefix must name exactly the period', async (t) => {
 t.test('a prefix with braces from before level 6 stays as it is', async (t) => {
   const { world, define, draw } = at(5, 'month')
   define('{year}/')
-  world.raise(6)
+  world.raise()
   t.equal(outcome(define('{year}/')), 'ok')
   world.failOver()
   t.equal(draw(), '{year}/000001')
@@ -73,7 +73,6 @@ t.test('a new prefix may have a year of two digits, and a stored one keeps its b
     t.equal(outcome(define(prefix)), 'ok')
     t.equal(draw(), `${printed}000001`)
   }
-  t.equal(outcome(at(6, 'month').define('{yy}{month}')), 'invalid')
 })
 
 t.test('a change that would repeat texts is refused, and one that may repeat them is named', async (t) => {

@@ -295,7 +295,7 @@ await t.test('no period leads around the ranges, or to the same numbers again', 
   const reserve = (name: string, period: string, spec: object = {}) =>
     a.reserve('u', name, { scope: { ...SCOPE, period }, spec: { ...SPEC, ...spec } })
   t.match(granted(reserve('old', '2026')), { value: '000001' }, 'as an earlier version did it')
-  world.raise(3)
+  world.raise()
   t.match(granted(reserve('old', '2026')), { value: '000002' }, 'its counter goes on')
   authorize(a, [{ from: '000100', to: '000199' }])
   t.match(reserve('folio', '2026'), {

@@ -1,12 +1,11 @@
 import t from 'tap'
 import { Ledger } from '../src/index.ts'
-import { SHORTAGE_LEVEL, WHOLE_REFUSAL_LEVEL } from '../src/levels.ts'
 import { outcome, WALL } from './kit.ts'
 import { checkout, keyBody, LicenseWorld, take } from './license-kit.ts'
 
 const modules = [{ id: 3, name: 'Billing', group: 'backoffice', feature: 'erp' }]
 
-function fullWorld(level: number) {
+function fullWorld(level?: number) {
   const world = new LicenseWorld({}, level)
   world.install(
     keyBody([{ id: 10, quantity: 1, consumerKey: ['user', 'group'] }], { erp: [10] }, { modules }),
@@ -17,7 +16,7 @@ function fullWorld(level: number) {
 }
 
 await t.test('usage counts each refused user once, and only a lack of units as demand', async (t) => {
-  const { world, erp } = fullWorld(SHORTAGE_LEVEL)
+  const { world, erp } = fullWorld()
   for (const user of ['bia', 'caio', ...Array<string>(7).fill('dora')]) checkout(erp, '', { module: 3, user })
   checkout(erp, '', { module: 3, user: 'DORA', company: '02' })
   checkout(erp, 10, { user: 'eva' })
@@ -28,24 +27,29 @@ await t.test('usage counts each refused user once, and only a lack of units as d
   t.equal(world.ledger.hourlyUse(WALL).get(10)?.denied[0], 3)
 })
 
-await t.test('a refused machine lacks all of its cores, however often it tries', async (t) => {
-  const { world, erp } = fullWorld(SHORTAGE_LEVEL)
-  const cores = { id: 50, quantity: 1, nature: 'processing', consumerKey: ['host'] } as const
-  world.install(keyBody([cores], {}, { serial: 2 }))
-  for (const [host, units] of [
-    ['db-1', 4],
-    ['db-1', 4],
-    ['db-2', 2],
-  ] as const) {
-    t.equal(outcome(checkout(erp, 50, { user: '', owner: host, host, units })), 'exhausted')
-  }
-  t.equal(world.ledger.hourlyUse(WALL).get(50)?.denied[0], 6)
-})
+await t.test(
+  'a refused machine lacks all of its cores, however often it tries, also in old rows',
+  async (t) => {
+    for (const level of [undefined, 4]) {
+      const { world, erp } = fullWorld(level)
+      const cores = { id: 50, quantity: 1, nature: 'processing', consumerKey: ['host'] } as const
+      world.install(keyBody([cores], {}, { serial: 2 }))
+      for (const [host, units] of [
+        ['db-1', 4],
+        ['db-1', 4],
+        ['db-2', 2],
+      ] as const) {
+        t.equal(outcome(checkout(erp, 50, { user: '', owner: host, host, units })), 'exhausted')
+      }
+      t.equal(world.raise().ledger.hourlyUse(WALL).get(50)?.denied[0], 6)
+    }
+  },
+)
 
 await t.test(
   'the units of a refusal outlast its line in the log, and homologation stands apart',
   async (t) => {
-    const { world, erp } = fullWorld(WHOLE_REFUSAL_LEVEL)
+    const { world, erp } = fullWorld()
     const cores = { id: 50, quantity: 3, nature: 'processing', consumerKey: ['host'] } as const
     world.install(keyBody([cores], {}, { serial: 2 }))
     const tests = world.open('tests', { installation: 'homologation' })
@@ -85,26 +89,21 @@ await t.test(
   },
 )
 
-await t.test('the whole request and the last renewal are stored, from their level on', async (t) => {
-  const stored = (level: number) => {
-    const { world, erp, grant } = fullWorld(level)
-    checkout(erp, '', { module: 3, user: 'bia', group: '01', priority: -2 })
-    world.checkpoint()
-    world.pass(5_000)
-    erp.do({ op: 'license.renew', owner: 'ana', grant })
-    world.failOver()
-    const [denial] = world.read({ op: 'license.denials', limit: 1 }).denials as [Record<string, unknown>]
-    const [held] = world.read({ op: 'license.grants', limit: 1 }).grants as [Record<string, unknown>]
-    return [denial.module, denial.callerGroup, denial.priority, held.renewedMs]
-  }
-  t.strictSame(stored(SHORTAGE_LEVEL), [3, '01', -2, WALL + 5_000])
-  t.strictSame(stored(SHORTAGE_LEVEL - 1), [undefined, undefined, undefined, undefined])
+await t.test('the whole request and the last renewal are stored', async (t) => {
+  const { world, erp, grant } = fullWorld()
+  checkout(erp, '', { module: 3, user: 'bia', group: '01', priority: -2 })
+  world.checkpoint()
+  world.pass(5_000)
+  erp.do({ op: 'license.renew', owner: 'ana', grant })
+  world.failOver()
+  const [denial] = world.read({ op: 'license.denials', limit: 1 }).denials as [Record<string, unknown>]
+  const [held] = world.read({ op: 'license.grants', limit: 1 }).grants as [Record<string, unknown>]
+  t.strictSame(
+    [denial.module, denial.callerGroup, denial.priority, held.renewedMs],
+    [3, '01', -2, WALL + 5_000],
+  )
 })
 
-await t.test('without a key, a request for a module names the missing key, from its level on', async (t) => {
-  const cause = (level: number) => {
-    const world = new LicenseWorld({}, level)
-    return outcome(checkout(world.open('erp'), '', { module: 3, user: 'ana' }))
-  }
-  t.strictSame([cause(SHORTAGE_LEVEL - 1), cause(SHORTAGE_LEVEL)], ['unknownFeature', 'notLicensed'])
+await t.test('without a key, a request for a module names the missing key', async (t) => {
+  t.equal(outcome(checkout(new LicenseWorld().open('erp'), '', { module: 3, user: 'ana' })), 'notLicensed')
 })

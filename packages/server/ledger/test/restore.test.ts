@@ -5,7 +5,7 @@ import * as fc from 'fast-check'
 import t from 'tap'
 import { Ledger, LedgerError, type RowEntry } from '../src/index.ts'
 import { tables } from '../src/tables.ts'
-import { GAPLESS, lockOperation, seeded } from './kit.ts'
+import { GAPLESS, lockOperation, seeded, World } from './kit.ts'
 import { checkout, emergencyBody, keyBody, LicenseWorld, rules, take } from './license-kit.ts'
 
 const options = { sink: { answer: () => {}, event: () => {} } }
@@ -275,6 +275,22 @@ await t.test('whatever is changed in a row: a complaint that names one, or a led
   })
   await t.resolves(fc.assert(property, { numRuns: 3_000, ...seeded() }))
   t.ok(complaints > 1_000 && ledgers > 50, `${complaints} complaints, ${ledgers} ledgers`)
+})
+
+await t.test('no rows give a new ledger, and rows below its level are refused with the cure', async (t) => {
+  const sink = { answer() {}, event() {} }
+  const empty = Ledger.restore([], { sink })
+  t.strictSame([empty.level, [...empty.rows()]], [9, [...new Ledger({ sink }).rows()]])
+  t.throws(() => Ledger.restore(new World({}, 8).ledger.rows(), { sink }), {
+    message: /level.*8 is not at least 9 .raise older rows with @tranca\/converter/,
+  })
+})
+
+await t.test('a rise to a level that is already reached changes nothing', async (t) => {
+  const ledger = Ledger.restore(rows, { sink: { answer() {}, event() {} } })
+  const answers = [1, 9, ledger.level].map((level) => ledger.applyDuty({ op: 'level.raised', level }))
+  t.strictSame(answers, Array(3).fill({ ok: true, value: { level: ledger.level } }))
+  t.strictSame(ledger.takeChanges(), [])
 })
 
 await t.test('whatever becomes of a key: a complaint, or a ledger', async (t) => {

@@ -1,17 +1,16 @@
 import t from 'tap'
 import type { LicenseRule } from '../src/contract.ts'
-import { PATTERN_LEVEL } from '../src/levels.ts'
 import { outcome } from './kit.ts'
 import { checkout, keyBody, LicenseWorld, rules, take } from './license-kit.ts'
 
 type Subject = LicenseRule['subject']
 
 function worldWith(list: readonly LicenseRule[]) {
-  const world = new LicenseWorld({}, PATTERN_LEVEL - 1)
+  const world = new LicenseWorld()
   world.install(keyBody([{ id: 4000, quantity: 50 }]))
   const erp = world.open('erp')
   rules(erp, 1, list)
-  return { world, erp, raise: () => world.raise(PATTERN_LEVEL) }
+  return { world, erp }
 }
 
 const cases: readonly (readonly [Subject['type'], string, fitting: string[], others: string[]])[] = [
@@ -29,26 +28,22 @@ const cases: readonly (readonly [Subject['type'], string, fitting: string[], oth
 ]
 
 for (const [type, value, fitting, others] of cases) {
-  await t.test(`${type} ${value} fits ${fitting.join(', ')} from the level of patterns on`, async (t) => {
-    const { world, erp, raise } = worldWith([{ kind: 'exclude', product: 4000, subject: { type, value } }])
+  await t.test(`${type} ${value} fits ${fitting.join(', ')}`, async (t) => {
+    const { world, erp } = worldWith([{ kind: 'exclude', product: 4000, subject: { type, value } }])
     const excluded = () =>
       [...fitting, ...others].filter(
         (name) => outcome(checkout(erp, 4000, { [type === 'user' ? 'user' : 'host']: name })) === 'excluded',
       )
-    t.strictSame(excluded(), [], 'below it, as in the members of the release before')
-    raise()
     t.strictSame(excluded(), fitting)
     world.failOver()
     t.strictSame(excluded(), fitting, 'after a restart')
   })
 }
 
-await t.test('units that were taken before the level was raised count for a pattern', async (t) => {
-  const { erp, raise } = worldWith([
-    { kind: 'max', product: 4000, subject: { type: 'host', value: 'lab-*' }, amount: 2 },
-  ])
+await t.test('units that were taken before a rule was set count for its pattern', async (t) => {
+  const { erp } = worldWith([])
   take(erp, 4000, { user: 'ana', host: 'lab-1' })
-  raise()
+  rules(erp, 2, [{ kind: 'max', product: 4000, subject: { type: 'host', value: 'lab-*' }, amount: 2 }])
   take(erp, 4000, { user: 'bia', host: 'lab-2' })
   t.equal(outcome(checkout(erp, 4000, { user: 'caio', host: 'lab-3' })), 'overMax')
 })

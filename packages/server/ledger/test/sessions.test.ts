@@ -1,4 +1,4 @@
-import { type CommandRequest, type DutyRequest, featureLevel } from '@tranca/protocol'
+import type { CommandRequest, DutyRequest } from '@tranca/protocol'
 import t from 'tap'
 import { Ledger, type MemberRow } from '../src/index.ts'
 import { GAPLESS, granted, lockOperation, openOperation, outcome, refused, unbound, World } from './kit.ts'
@@ -297,7 +297,6 @@ await t.test('the promotion of a start only grows, and is as good as having seen
 await t.test('a removed member does not come back with a late word of its address', async (t) => {
   const ledger = new Ledger({ sink: { answer: () => {}, event: () => {} } })
   ledger.begin({ index: 1, term: 1, timeMs: 0, wallMs: 0 })
-  ledger.applyDuty({ op: 'level.raised', level: featureLevel })
   const set = (id: number, peer: string) =>
     ledger.applyDuty({ op: 'member.set', id, name: `n${id}`, peer, client: `c${id}:1` })
   const ids = () => ledger.members().map(({ id }) => id)

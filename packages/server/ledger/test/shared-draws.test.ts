@@ -1,6 +1,5 @@
 import type { RequestOf, ResultOf } from '@tranca/protocol'
 import t from 'tap'
-import { SHARED_DRAW_LEVEL } from '../src/levels.ts'
 import { type Client, GAPLESS, granted, SCOPE, World } from './kit.ts'
 import { keyBody, LicenseWorld, take } from './license-kit.ts'
 
@@ -91,9 +90,8 @@ for (const [title, [spec, story, served]] of Object.entries(stories)) {
   })
 }
 
-t.test('below its level, and with a count, the other draws are ignored', async (t) => {
+t.test('with a count, the other draws are ignored', async (t) => {
   const request = { ...terms, spec: GAPLESS, owner: 'u', others: users }
-  t.equal(granted(new World({}, SHARED_DRAW_LEVEL - 1).open('erp').do(request)).more, undefined)
   t.strictSame(granted(new World().open('erp').do({ ...request, count: 1 })).more, [])
 })
 

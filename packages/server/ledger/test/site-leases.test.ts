@@ -1,7 +1,6 @@
 // Leases of sites, together with loans, named units, waiting keys and rules.
 import * as fc from 'fast-check'
 import t from 'tap'
-import { SITE_CHECK_LEVEL } from '../src/levels.ts'
 import { outcome, refused, seeded } from './kit.ts'
 import { checkout, keyBody, rules } from './license-kit.ts'
 import { centerWith, DAY_MS, HOUR_MS, MARGIN_MS, MINUTE_MS, SitePlace, siteKey } from './site-kit.ts'
@@ -122,7 +121,7 @@ t.test('a site keeps the unit that a loan needs, also if another one is free', a
 })
 
 t.test('a loan from before the upgrade keeps its end, and is reported', async (t) => {
-  const { site } = places({}, 0, SITE_CHECK_LEVEL - 1)
+  const { site } = places({}, 0, 6)
   site.lease(1)
   t.equal(site.lend('ana', 30 * DAY_MS), site.wallMs + 30 * DAY_MS)
   site.raise()

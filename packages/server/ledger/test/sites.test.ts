@@ -1,15 +1,12 @@
-// A center says what its sites may have, and sites get no more than that.
-import { featureLevel } from '@tranca/protocol'
 import t from 'tap'
 import { restored } from '../src/index.ts'
-import { SHARED_LOAN_LEVEL } from '../src/levels.ts'
 import { type Client, outcome } from './kit.ts'
 import { keyBody, LicenseWorld } from './license-kit.ts'
 
 const HOUR_MS = 3_600_000
 
-function center(level?: number): { world: LicenseWorld; admin: Client } {
-  const world = new LicenseWorld({}, level)
+function center(): { world: LicenseWorld; admin: Client } {
+  const world = new LicenseWorld()
   world.install(
     keyBody([
       { id: 1, quantity: 10 },
@@ -131,10 +128,9 @@ t.test('each unit of a site counts once, and is free after it, whatever the prod
     { consumerKey: [] },
     { limitPerHost: 1 },
   ]
-  const levels = [SHARED_LOAN_LEVEL - 1, featureLevel]
-  for (const { level, ...each } of levels.flatMap((level) => terms.map((term) => ({ ...term, level })))) {
-    const what = `${JSON.stringify(each)} at level ${level}`
-    const { world, admin } = center(level)
+  for (const each of terms) {
+    const what = JSON.stringify(each)
+    const { world, admin } = center()
     world.install(keyBody([{ id: 1, quantity: 4, ...each }], {}, { serial: 2 }))
     delegate(admin, 'curitiba', 0, 3)
     report(admin)

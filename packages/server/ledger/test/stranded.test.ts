@@ -1,5 +1,4 @@
 import t from 'tap'
-import { RECONCILE_LEVEL } from '../src/levels.ts'
 import { GAPLESS, granted, outcome, SCOPE, WALL, World } from './kit.ts'
 
 const DAY_MS = 86_400_000
@@ -28,9 +27,12 @@ function withHole(reset: 'never' | 'month', level?: number) {
 }
 
 t.test('a free number below a used one is a hole from the end of its period on', async (t) => {
-  const { world, a, scope, strandedAt } = withHole('month', 4)
+  const { world, a, scope, strandedAt } = withHole('month')
   const endMs = Date.parse('2026-12-01T00:00:00-03:00')
-  t.strictSame([strandedAt(endMs - 1), strandedAt(endMs)], [[], ['000002..000002 periodEnded']])
+  t.strictSame(
+    [strandedAt(endMs - 1), strandedAt(endMs)],
+    [['000002..000002 idle'], ['000002..000002 periodEnded']],
+  )
   t.strictSame(world.ledger.unfiledGaps(endMs + 9 * DAY_MS), { count: 1, overdue: 0 })
   t.strictSame(world.ledger.unfiledGaps(endMs + 10 * DAY_MS), { count: 1, overdue: 1 })
   const listed = world.ledger.query(
@@ -44,10 +46,10 @@ t.test('a free number below a used one is a hole from the end of its period on',
   t.strictSame(strandedAt(endMs), [])
 })
 
-t.test('so is one that nobody has drawn for a week, also if it came back at an earlier level', async (t) => {
-  for (const level of [4, RECONCILE_LEVEL]) {
+t.test('so is one that nobody has drawn for a week, also if an earlier release stored no date', async (t) => {
+  for (const level of [undefined, 4]) {
     const { world, strandedAt } = withHole('never', level)
-    world.raise(RECONCILE_LEVEL)
+    world.raise()
     world.failOver()
     t.strictSame(
       [strandedAt(WALL + 6 * DAY_MS), strandedAt(WALL + 8 * DAY_MS)],

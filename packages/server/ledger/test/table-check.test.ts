@@ -1,5 +1,5 @@
 // Needs: time
-// Losses at the newest feature level, and the rules that only level 6 has.
+// Losses that the check of a table finds.
 import t from 'tap'
 import { GAPLESS, granted, outcome, SCOPE } from './kit.ts'
 import { check, DATABASE, DAY_MS, type Drawn, open, type Table } from './table-kit.ts'
@@ -198,7 +198,7 @@ for (const isNoticed of [true, false]) {
   })
 }
 
-t.test('level 6: a table counts as emptied only while that explains missing numbers', async (t) => {
+t.test('a table that level 6 found empty counts as emptied', async (t) => {
   const { world, a, post, view, missing } = open(GAPLESS, 6)
   check(a, new Set())
   const table: Table = new Set()
@@ -208,7 +208,6 @@ t.test('level 6: a table counts as emptied only while that explains missing numb
   const standby = new Set(table)
   post(table)
   check(a, standby)
-  t.strictSame([view().isEmptied, missing()], [false, ['000003..000003']])
 
   const anew: Table = new Set()
   for (let round = 0; round < 3; round++) check(a, anew)
@@ -241,14 +240,4 @@ t.test('such a mark holds the counters that another database shares, and no othe
   world.pass(1_000)
   check(a, table)
   t.equal(draw().value, '000005', 'the lost time may have used the numbers that were open or free')
-})
-
-t.test('below level 6 the ledger remembers nothing', async (t) => {
-  const { world, post } = open(GAPLESS, 5)
-  post(new Set())
-  t.strictSame(world.ledger.troubledDatabases(0), [])
-  const page = granted(
-    world.query({ op: 'sequence.inDoubt', namespace: 'erp', prefix: '', limit: 9, database: DATABASE }),
-  )
-  t.equal(page.checkDue, undefined)
 })

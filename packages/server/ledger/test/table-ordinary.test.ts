@@ -128,27 +128,21 @@ for (const [name, [before, after]] of Object.entries(moves)) {
 }
 
 for (const part of ['address', 'catalog']) {
-  for (const [how, level] of [
-    ['starts', 9],
-    ['runs', 9],
-    ['starts', 8],
-    ['runs', 8],
-    ['starts', 7],
-  ] as const) {
-    t.test(`a program ${how} on a backup at another ${part}, at level ${level}`, async (t) => {
-      const { world, a, b, post, view, missing, table } = begin(GAPLESS, level)
+  for (const how of ['starts', 'runs']) {
+    t.test(`a program ${how} on a backup at another ${part}`, async (t) => {
+      const { world, a, b, post, view, missing, table } = begin()
       const backup = new Set(table)
       post(table, 10)
       check(a, table, { [part]: 'old' })
       world.pass(100)
-      const lost = level >= 8 ? ['000011..000020'] : []
+      const lost = ['000011..000020']
       if (how === 'runs') {
         check(b, backup, { [part]: 'new' })
         t.strictSame(missing(), [], 'the first table may still answer')
         a.do({ op: 'session.close' } as never)
       }
       check(b, backup, { [part]: 'new', ...(how === 'starts' && { start: 'samePlace' }) })
-      t.strictSame([missing(), view().twinMs === undefined], [lost, level >= 8])
+      t.strictSame([missing(), view().twinMs], [lost, undefined])
       b.do({ op: 'session.close' } as never)
       t.strictSame(missing(), lost, 'also after the program has ended')
       check(world.open('c'), table, { [part]: 'old', start: 'samePlace' })

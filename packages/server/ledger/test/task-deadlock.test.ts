@@ -1,4 +1,4 @@
-import { type CommandRequest, featureLevel } from '@tranca/protocol'
+import type { CommandRequest } from '@tranca/protocol'
 import { Random } from '@tranca/tool'
 import { testSeed } from '@tranca/tool/random'
 import t from 'tap'
@@ -8,39 +8,24 @@ import { checkout, keyBody, LicenseWorld, take } from './license-kit.ts'
 const WAIT_MS = 60_000
 const RUNS = 100
 
-function worldAt(level: number): World {
-  const world = new World({}, level)
-  return world
-}
-
 function ofTask(name: string, within: readonly number[] = []): CommandRequest {
   return { ...lockOperation('api', name, WAIT_MS), ofTask: true, within } as CommandRequest
 }
 
 const tokenOf = (client: Client, name: string): number => granted(client.do(ofTask(name))).token as number
 
-t.test('tasks that take one lock each are in no circle, from level 6 on', async (t) => {
-  for (const [level, expected] of [
-    [5, 'deadlock'],
-    [6, 'waits'],
-  ] as const) {
-    const world = worldAt(level)
-    const [a, b] = [world.open('a'), world.open('b')]
-    const token = tokenOf(a, 'X')
-    tokenOf(b, 'Y')
-    a.do(ofTask('Y', [token]))
-    t.equal(
-      /ofTask|within/.test(JSON.stringify(world.rows())),
-      level === 6,
-      'rows change only with the level',
-    )
-    world.failOver()
-    t.equal(outcome(b.do(ofTask('X'))), expected)
-  }
+t.test('tasks that take one lock each are in no circle', async (t) => {
+  const world = new World()
+  const [a, b] = [world.open('a'), world.open('b')]
+  const token = tokenOf(a, 'X')
+  tokenOf(b, 'Y')
+  a.do(ofTask('Y', [token]))
+  world.failOver()
+  t.equal(outcome(b.do(ofTask('X'))), 'waits')
 })
 
 t.test('a lock of the whole owner depends on the waits of all its tasks', async (t) => {
-  const world = worldAt(featureLevel)
+  const world = new World()
   const [a, b] = [world.open('a'), world.open('b')]
   a.lock('api', 'X')
   const token = tokenOf(b, 'Y')
@@ -49,7 +34,7 @@ t.test('a lock of the whole owner depends on the waits of all its tasks', async 
 })
 
 t.test('a circle that closes late is found through two tasks of one owner', async (t) => {
-  const world = worldAt(featureLevel)
+  const world = new World()
   const [a, b, c, d] = [world.open('a'), world.open('b'), world.open('c'), world.open('d')]
   const [x, y] = [tokenOf(a, 'X'), tokenOf(a, 'Y')]
   b.lock('u', 'B')
@@ -77,14 +62,14 @@ t.test('a wait for a license does not keep the lock of another task', async (t) 
   }
 })
 
-/** As a plain `lock` of any client since 0.3.0 sends it. */
+/** As a plain `lock` of any client sends it. */
 function plain(name: string, more: object = {}): CommandRequest {
   return { ...lockOperation('api', name, -1), ofTask: true, ...more } as CommandRequest
 }
 
 /** Each owner has one lock, and asks for that of the next. */
-function ring(size: number, more: object = {}, level: number = featureLevel) {
-  const world = worldAt(level)
+function ring(size: number, more: object = {}) {
+  const world = new World()
   const clients = Array.from({ length: size }, (_, at) => world.open(`c${at}`))
   for (const [at, client] of clients.entries()) granted(client.do(plain(`L${at}`)))
   const ids = clients.map((client, at) => {
@@ -111,23 +96,16 @@ t.test('a circle of unnamed tasks has one victim when its last wait is 10 s old'
   t.equal(ends()[1], 'ok')
 })
 
-t.test(
-  'no time makes a victim of a task that holds nothing, of a wait with a limit, or below level 7',
-  async (t) => {
-    for (const { world, ends } of [
-      ring(2, { within: [] }),
-      ring(2, { waitMs: 2 * WAIT_MS }),
-      ring(2, {}, 6),
-    ]) {
-      world.pass(WAIT_MS)
-      t.strictSame(ends(), ['waits', 'waits'])
-      t.notMatch(JSON.stringify(world.rows()), /overdue/)
-    }
-  },
-)
+t.test('no time makes a victim of a task that holds nothing, or of a wait with a limit', async (t) => {
+  for (const { world, ends } of [ring(2, { within: [] }), ring(2, { waitMs: 2 * WAIT_MS })]) {
+    world.pass(WAIT_MS)
+    t.strictSame(ends(), ['waits', 'waits'])
+    t.notMatch(JSON.stringify(world.rows()), /overdue/)
+  }
+})
 
 t.test('an overdue wait does not keep a lock that its owner took later', async (t) => {
-  const world = worldAt(featureLevel)
+  const world = new World()
   const [a, b] = [world.open('a'), world.open('b')]
   a.do(plain('older'))
   b.do(plain('Y'))
@@ -153,7 +131,7 @@ interface Task {
 /** Tasks of three owners, which take their steps in a random order. */
 class Run {
   readonly tasks: Task[]
-  readonly #world = worldAt(featureLevel)
+  readonly #world = new World()
   readonly #random: Random
 
   constructor(seed: number, isOrdered: boolean) {

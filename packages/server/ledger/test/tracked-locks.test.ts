@@ -13,26 +13,24 @@ function block(names: string[], inside: string[] = [], more: object = {}): Comma
   return { ...lockOperation('app', '', -1), locks, scoped: true, inside, ...more } as CommandRequest
 }
 
-t.test('a re-entrant lock is stuck only by the requests of its own tasks, from level 9 on', async (t) => {
-  for (const [level, inside, expected] of [
-    [8, [], 'deadlock'],
-    [9, [], 'waits'],
-    [9, ['W'], 'waits'],
-    [9, ['X'], 'deadlock'],
+t.test('a re-entrant lock is stuck only by the requests of its own tasks', async (t) => {
+  for (const [inside, expected] of [
+    [[], 'waits'],
+    [['W'], 'waits'],
+    [['X'], 'deadlock'],
   ] as const) {
-    const world = new World({}, level)
+    const world = new World()
     const [a, b] = [world.open('a'), world.open('b')]
     granted(a.do(block(['W', 'X'])))
     granted(b.do(block(['Y'])))
     a.do(block(['Y'], [...inside]))
-    t.equal(/inside|scoped|laterMs/.test(JSON.stringify(world.rows())), level === 9)
     world.failOver()
-    t.equal(outcome(b.do(block(['X'], ['Y']))), expected, `level ${level}, inside [${inside}]`)
+    t.equal(outcome(b.do(block(['X'], ['Y']))), expected, `inside [${inside}]`)
   }
 })
 
 t.test('a grant to an untracked task gives the lock to the whole owner, and can close a cycle', async (t) => {
-  const world = new World({}, 9)
+  const world = new World()
   const [a, b] = [world.open('a'), world.open('b')]
   granted(a.do(block(['X'])))
   granted(b.do(block(['Y'])))
@@ -56,26 +54,25 @@ t.test('a wait for a license counts for every re-entrant lock of its owner', asy
 t.test(
   'a task overtakes a list that waits for its lock of another owner, and no other task does',
   async (t) => {
-    for (const [level, inside, expected] of [
-      [8, ['A'], 'waits'],
-      [9, [], 'waits'],
-      [9, ['M'], 'waits'],
-      [9, ['A'], 'ok'],
+    for (const [inside, expected] of [
+      [[], 'waits'],
+      [['M'], 'waits'],
+      [['A'], 'ok'],
     ] as const) {
-      const world = new World({}, level)
+      const world = new World()
       const [a, b, c] = [world.open('a'), world.open('b'), world.open('c')]
       granted(a.do(block(['A'])))
       b.do(block(['A', 'B']))
       c.do(block(['B'], [...inside]))
       world.failOver()
       for (let second = 0; second < (expected === 'ok' ? 2 : 15); second++) world.pass(1_000)
-      t.equal(outcome(world.answerOf(c, c.id)), expected, `level ${level}, inside [${inside}]`)
+      t.equal(outcome(world.answerOf(c, c.id)), expected, `inside [${inside}]`)
     }
   },
 )
 
 t.test('a task overtakes a list that has waited for 3 s for one holder of the same session', async (t) => {
-  const world = new World({}, 9)
+  const world = new World()
   const [a, b] = [world.open('a'), world.open('b')]
   granted(a.do(block(['A'], [], { owner: 'ana' })))
   b.do(block(['A', 'B']))
@@ -88,14 +85,14 @@ t.test('a task overtakes a list that has waited for 3 s for one holder of the sa
 })
 
 t.test('a cycle through unsure requests is a deadlock after 10 s, or at an earlier time limit', async (t) => {
-  for (const [level, unsure, waitMs, endMs, expected] of [
-    [9, true, -1, 11_000, 'deadlock'],
-    [9, true, 60_000, 11_000, 'deadlock'],
-    [9, true, 3_000, 3_000, 'deadlock'],
-    [9, false, 3_000, 3_000, 'timeout'],
-    [9, false, -1, 15_000, 'waits'],
+  for (const [unsure, waitMs, endMs, expected] of [
+    [true, -1, 11_000, 'deadlock'],
+    [true, 60_000, 11_000, 'deadlock'],
+    [true, 3_000, 3_000, 'deadlock'],
+    [false, 3_000, 3_000, 'timeout'],
+    [false, -1, 15_000, 'waits'],
   ] as const) {
-    const world = new World({}, level)
+    const world = new World()
     const [a, b] = [world.open('a'), world.open('b')]
     granted(a.do(block(['X'])))
     granted(b.do(block(['Y'])))
@@ -111,7 +108,7 @@ t.test('a cycle through unsure requests is a deadlock after 10 s, or at an earli
 })
 
 t.test('a request that knows its locks is never the victim of an assumed cycle', async (t) => {
-  const world = new World({}, 9)
+  const world = new World()
   const [a, b] = [world.open('a'), world.open('b')]
   granted(a.do(block(['X'])))
   granted(b.do(block(['Y'])))
@@ -122,7 +119,7 @@ t.test('a request that knows its locks is never the victim of an assumed cycle',
 })
 
 t.test('a nested reader stays behind a writer, and times out at its own limit', async (t) => {
-  const world = new World({}, 9)
+  const world = new World()
   const [a, b, c] = [world.open('a'), world.open('b'), world.open('c')]
   const shared = { locks: [{ name: 'B', mode: 'shared' }] }
   granted(a.do(block([], [], shared)))
@@ -138,7 +135,7 @@ t.test('a nested reader stays behind a writer, and times out at its own limit', 
 })
 
 t.test('a queue that is longer than the step limit keeps its order', async (t) => {
-  const world = new World({ deadlockStepsMax: 20 }, 9)
+  const world = new World({ deadlockStepsMax: 20 })
   const [a, b, c] = [world.open('a'), world.open('b'), world.open('c')]
   granted(a.do(block(['A'])))
   b.do(block(['A', 'B']))
@@ -151,7 +148,7 @@ t.test('a queue that is longer than the step limit keeps its order', async (t) =
 })
 
 t.test('the work of checking a queue grows only with its length', async (t) => {
-  const world = new World({}, 9)
+  const world = new World()
   const [a, b, c] = [world.open('a'), world.open('b'), world.open('c')]
   const length = 200
   granted(a.do(block(['B'])))
@@ -165,7 +162,7 @@ t.test('the work of checking a queue grows only with its length', async (t) => {
 })
 
 t.test('an assumed cycle is found behind a request that the search skips', async (t) => {
-  const world = new World({}, 9)
+  const world = new World()
   const [a, b, c] = [world.open('a'), world.open('b'), world.open('c')]
   granted(a.do(block(['X'])))
   granted(b.do(block(['Y'])))

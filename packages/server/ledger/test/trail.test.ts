@@ -1,18 +1,10 @@
 // The history as an audit trail: no change without a line, and no line lost in silence.
 
 import { isRecorded } from '@tranca/messages'
-import {
-  type CommandRequest,
-  duties,
-  featureLevel,
-  operations,
-  type RequestOf,
-  type ResultOf,
-} from '@tranca/protocol'
+import { type CommandRequest, duties, operations, type RequestOf, type ResultOf } from '@tranca/protocol'
 import * as fc from 'fast-check'
 import t from 'tap'
 import { type Limits, restored } from '../src/index.ts'
-import { TRAIL_LEVEL } from '../src/levels.ts'
 import { type Client, GAPLESS, granted, outcome, seeded } from './kit.ts'
 import { keyBody, LicenseWorld, take } from './license-kit.ts'
 
@@ -27,8 +19,8 @@ const target = {
   insecure: false,
 } as const
 
-function start(limits: Partial<Limits> = {}, level?: number): { world: LicenseWorld; ana: Client } {
-  const world = new LicenseWorld(limits, level)
+function start(limits: Partial<Limits> = {}): { world: LicenseWorld; ana: Client } {
+  const world = new LicenseWorld(limits)
   return { world, ana: named(world) }
 }
 
@@ -289,7 +281,7 @@ await t.test(
     )) {
       if (!t.ok(name in cases, `${name}: write its line with history.record, and add its case here`)) continue
       const [prepare, kind, value] = cases[name]!
-      const { world, ana } = start({}, featureLevel)
+      const { world, ana } = start()
       world.install(
         keyBody([
           { id: 1, quantity: 4 },
@@ -351,23 +343,6 @@ await t.test('what changes nothing, and the work of programs, leave none', async
   granted(ana.reserve('u', 'nf'))
   granted(ana.confirm('u', 'nf', '000010'))
   t.strictSame(lines(world, before), [])
-})
-
-await t.test('below its level the rows are those of the release before', async (t) => {
-  const { world, ana } = start({}, TRAIL_LEVEL - 1)
-  for (const request of [semaphore, atLeast('000009'), person, person]) ana.do(request)
-  ana.do({ op: 'sequence.configure', name: 'nf', mustFile: true })
-  restore(world)
-  const rows = world.rows().filter(([key]) => /^j/i.test(key))
-  const kinds = ['user.set', 'user.set', 'sequence.configured', 'cluster.restored']
-  t.strictSame(
-    lines(world).map(({ kind, reason }) => kind + reason),
-    kinds,
-  )
-  t.strictSame(
-    rows.map(([, row]) => Object.keys(row as object).join()),
-    kinds.map(() => 'id,atMs,kind,name,by,value,reason'),
-  )
 })
 
 let batches = 0
@@ -501,13 +476,11 @@ await t.test('a restore says which lines it may have lost, and a copy sends noth
   }
 })
 
-t.test('from level 6, the last recovery file outlasts its line and a restore', async (t) => {
-  for (const level of [5, 6]) {
-    const { world } = start({ historyMax: 4 }, level)
-    const atMs = world.ledger.wallMs
-    note(world, 'recoveryFile.written')
-    for (let times = 0; times < 6; times++) note(world, 'backup.read')
-    restore(world)
-    t.strictSame(world.ledger.history.recoveryFile, level === 6 ? { atMs, settings: '' } : undefined)
-  }
+t.test('the last recovery file outlasts its line and a restore', async (t) => {
+  const { world } = start({ historyMax: 4 })
+  const atMs = world.ledger.wallMs
+  note(world, 'recoveryFile.written')
+  for (let times = 0; times < 6; times++) note(world, 'backup.read')
+  restore(world)
+  t.strictSame(world.ledger.history.recoveryFile, { atMs, settings: '' })
 })

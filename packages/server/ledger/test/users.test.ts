@@ -88,15 +88,13 @@ t.test('the policy names the version that it replaces', async (t) => {
 })
 
 t.test('a refusal has a ticket that only its client can know, and the address of the pages', async (t) => {
-  const world = new World({}, 2)
+  const world = new World()
   const [one, other] = [world.open('app-01'), world.open('app-02')]
   const publicUrl = 'https://licenses.example.com'
   const ask = (client: Client) => {
     const result = checkout(client, 4000, { user: 'ana' })
     return result?.ok === false ? result.detail : {}
   }
-  t.notOk('ticket' in ask(one), 'not before all members know it')
-  world.raise(3)
   const first = ask(one).ticket
   t.match(first, /^[0-9A-HJKMNP-TV-Z]{4}-[0-9A-HJKMNP-TV-Z]{4}$/)
   one.do({ op: 'policy.set', version: 1, holders: 'names', helpDesk: '', telephone: '', publicUrl })
@@ -105,7 +103,7 @@ t.test('a refusal has a ticket that only its client can know, and the address of
   t.equal(second.url, `${publicUrl}/t/${second.ticket}`)
   world.failOver()
   t.match(world.query({ op: 'license.denials', limit: 10 }), {
-    value: { denials: [{ ticket: second.ticket }, { ticket: first }, { id: 1 }] },
+    value: { denials: [{ ticket: second.ticket }, { ticket: first, id: 1 }] },
   })
 })
 

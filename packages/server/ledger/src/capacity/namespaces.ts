@@ -1,13 +1,11 @@
 import type { RequestOf } from '@tranca/protocol'
-import { isWithinShare } from '../frozen/memory-rule.ts'
-import { HEAP_LEVEL } from '../levels.ts'
 import { type Refusal, refuse } from '../result.ts'
 import { budgetBytesOf } from './budget.ts'
 import { type Growth, Namespace, type Totals } from './namespace.ts'
 
 /**
- * The size of the smallest heap among the members, and the bytes of ledger data that fit into it. From feature level 8
- * on, this budget limits only the copying of counters and the records of license usage. It is stored in row `x`.
+ * The size of the smallest heap among the members, and the bytes of ledger data that fit into it. This budget limits
+ * only the copying of counters and the records of license usage. It is stored in row `x`.
  */
 export type Budget = { readonly heapBytes: number; readonly bytes: number }
 
@@ -22,27 +20,15 @@ export class Namespaces implements Totals {
   readonly byName = new Map<string, Namespace>()
   usedBytes = 0
   reportedBytes = 0
-  /**
-   * The memory budget for the ledger's data. Undefined until a leader has measured the members' heaps, which it does
-   * from feature level 7 on.
-   */
+  /** The memory budget for the ledger's data. Undefined until a leader has measured the members' heaps. */
   budget: Budget | undefined
   #tables = 0
   #isAdmitted = false
   limits: readonly MemoryLimit[] = []
-  readonly #core: { readonly level: number }
-
-  constructor(core: { readonly level: number }) {
-    this.#core = core
-  }
-
-  get isJudgedByLeader(): boolean {
-    return this.#core.level >= HEAP_LEVEL
-  }
 
   /** The estimated bytes of all namespaces, for the leader's memory limits and for reports to administrators. */
   get dataBytes(): number {
-    return this.usedBytes + (this.isJudgedByLeader ? this.reportedBytes : 0)
+    return this.usedBytes + this.reportedBytes
   }
 
   /**
@@ -78,9 +64,8 @@ export class Namespaces implements Totals {
     if (this.#isAdmitted) return undefined
     const kind = growth === 'periods' ? 'counters' : growth
     const bytes = this.budget?.bytes ?? Number.POSITIVE_INFINITY
-    const isAllowed = this.isJudgedByLeader
-      ? !this.isLimited(name, growth) && (moreBytes === 0 || this.usedBytes + moreBytes <= bytes)
-      : isWithinShare(this, bytes, name, kind, moreBytes)
+    const isAllowed =
+      !this.isLimited(name, growth) && (moreBytes === 0 || this.usedBytes + moreBytes <= bytes)
     return isAllowed ? undefined : refuse('memoryExceeded', { namespace: name, kind })
   }
 

@@ -1,4 +1,3 @@
-import { CAPACITY_LEVEL } from '../levels.ts'
 import { byCodeUnits, nameOf, namespaceOf } from '../names.ts'
 import { labelOf } from '../removal/closures.ts'
 import { sessionCountsOf } from '../session/counts.ts'
@@ -158,9 +157,8 @@ function sharedBeginning(one: string, other: string): string {
 }
 
 function nearLimitsOf({ core, sequences }: State, namespace: Namespace): NearLimit[] {
-  if (core.level < CAPACITY_LEVEL) return []
   const { name, boundCount } = namespace
-  const { programs, leases } = sessionCountsOf(core.level, namespace)
+  const { programs, leases } = sessionCountsOf(namespace)
   const counts = {
     sessionsMax: Math.max(programs, leases),
     doubtsMax: boundCount + sequences.doubts.countIn(name),

@@ -1,5 +1,4 @@
 import type { Core } from '../core.ts'
-import { CAPACITY_LEVEL } from '../levels.ts'
 import { type Refusal, refuse } from '../result.ts'
 import type { Growth } from './namespace.ts'
 import type { NamespaceTable } from './namespace-table.ts'
@@ -16,7 +15,7 @@ export function checkNames(
   more = 1,
 ): Refusal | undefined {
   const { namesMax: max } = core.limits
-  if (table.size + more > max && (core.level < CAPACITY_LEVEL || table.in(namespace).size + more > max))
+  if (table.size + more > max && table.in(namespace).size + more > max)
     return refuse('namesExceeded', { max })
   return core.namespaces.check(namespace, kind)
 }

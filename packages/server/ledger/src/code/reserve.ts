@@ -1,6 +1,5 @@
 import { checkNames } from '../capacity/room.ts'
 import type { Session } from '../graph.ts'
-import { CODES_BY_OWNER_LEVEL } from '../levels.ts'
 import { CODES_MAX_DEFAULT, CODES_MAX_MAX } from '../limits.ts'
 import { isName, isOwner, NAME_EXPECTED, nameKey, OWNER_EXPECTED } from '../names.ts'
 import type { OperationResult, SessionCommand } from '../operation.ts'
@@ -29,7 +28,7 @@ export const codeReserve: SessionCommand<'code.reserve', Looked> = {
       const isMine = held.owner.session === session && held.owner.name === owner
       return isMine ? { ok: true, key, isMine } : refuse('codeHeld', { code, holder: held.view() })
     }
-    const max = reachedLimit(codes.core.level, session, owner)
+    const max = reachedLimit(session, owner)
     if (max !== undefined) return refuse('codesExceeded', { max })
     return checkNames(codes.core, codes.table, session.namespace, 'codes') ?? { ok: true, key, isMine: false }
   },
@@ -43,16 +42,12 @@ export const codeReserve: SessionCommand<'code.reserve', Looked> = {
 /**
  * Returns the limit on reserved record codes (keys of ERP records) that an owner has reached, or undefined if the owner
  * may reserve one more. An owner is one user or thread of a session, and a session often serves all users of a server.
- * So from feature level 9 on, a `codesMax` that has the default value applies to each owner separately. Any other value
- * applies to the whole session.
+ * So a `codesMax` that has the default value applies to each owner separately. Any other value applies to the whole
+ * session.
  */
-function reachedLimit(
-  level: number,
-  { codeCount, codesMax, owners }: Session,
-  owner: string,
-): number | undefined {
+function reachedLimit({ codeCount, codesMax, owners }: Session, owner: string): number | undefined {
   if (codeCount < codesMax) return undefined
-  if (codesMax !== CODES_MAX_DEFAULT || level < CODES_BY_OWNER_LEVEL) return codesMax
+  if (codesMax !== CODES_MAX_DEFAULT) return codesMax
   if (codeCount >= CODES_MAX_MAX) return CODES_MAX_MAX
   let count = 0
   for (let held = owners.get(owner)?.firstHolding; held !== undefined; held = held.nextOfOwner) {

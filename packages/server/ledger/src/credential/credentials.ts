@@ -1,5 +1,4 @@
 import type { Core } from '../core.ts'
-import { ISSUER_LEVEL } from '../levels.ts'
 import type { Row, RowKey } from '../rows.ts'
 import { type ClientRow, type CredentialId, hasRevoked, isRefused, NEW_CLIENT } from './client.ts'
 
@@ -66,7 +65,7 @@ export class Credentials implements CredentialsView {
   }
 
   has(name: string, { serial, role, issuer }: PresentedCredential): boolean {
-    if (issuer && this.#core.level >= ISSUER_LEVEL && issuer !== this.issuerOf(name, serial)) return false
+    if (issuer && issuer !== this.issuerOf(name, serial)) return false
     return this.get(name).entries.some((entry) => entry.serial === serial && entry.role === role)
   }
 

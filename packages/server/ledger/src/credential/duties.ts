@@ -1,4 +1,3 @@
-import { ISSUER_LEVEL } from '../levels.ts'
 import type { Duty } from '../operation.ts'
 import { DONE } from '../result.ts'
 import { endByAdministrator } from '../session/end.ts'
@@ -14,7 +13,7 @@ export const credentialSeen: Duty<'credential.seen'> = (state, request) => {
   const { core, credentials, sessions } = state
   const { keyId, name, serial, sessionKey } = request
   if (credentials.fits(name) && !credentials.has(name, request)) {
-    const issuer = core.level < ISSUER_LEVEL ? '' : (request.issuer ?? '')
+    const issuer = request.issuer ?? ''
     const row = withEntry(credentials.get(name), { ...request, issuer, atMs: core.wallMs })
     if (typeof row !== 'number') credentials.set(name, row)
   }

@@ -1,5 +1,4 @@
 import { expect } from '@tranca/messages'
-import { DISMISSAL_LEVEL } from '../levels.ts'
 import { REASON_LENGTH_MAX } from '../limits.ts'
 import { nameOf } from '../names.ts'
 import type { SessionCommand } from '../operation.ts'
@@ -53,7 +52,7 @@ export const sequenceAcceptDatabase: SessionCommand<'sequence.acceptDatabase', L
     if (dismissal !== undefined)
       return { ok: true, value: { count: dismissClaim(state, session, dismissal, reason) } }
     const { core, history } = state
-    const { databases, claims } = state.sequences
+    const { databases } = state.sequences
     // The numbers that a database lacks are not shown to the administrator as lost while a replica may lag, or while a
     // second table has the same database id. A request that accepts the whole database must not write off numbers that
     // were not shown.
@@ -70,11 +69,7 @@ export const sequenceAcceptDatabase: SessionCommand<'sequence.acceptDatabase', L
       databases.changed(confirmed)
     }
     const { id, namespace } = database.value
-    if (only === undefined) {
-      if (core.level < DISMISSAL_LEVEL && numbers === 0n && !hasOtherWarning(database))
-        for (const claimed of claims.of(namespace, id)) claims.dismiss(claimed, claimed.largest!)
-      databases.accept(database)
-    }
+    if (only === undefined) databases.accept(database)
     history.record('sequence.databaseAccepted', session, {
       name: String(id),
       value: counter && only ? `${numbers} (${labelOf(counter, only)})` : String(numbers),
@@ -88,8 +83,4 @@ export const sequenceAcceptDatabase: SessionCommand<'sequence.acceptDatabase', L
 function labelOf(counter: Counter, { from, to }: Range): string {
   const { company, branch, period } = scopeOf(counter)
   return `${nameOf(counter.sequence.key)} ${company}/${branch}/${period} ${from}..${to}`
-}
-
-function hasOtherWarning({ value: { first, isAccepted, isEmptied, twinMs, aheadMs } }: Database): boolean {
-  return (first !== undefined && !isAccepted) || isEmptied || twinMs !== undefined || aheadMs !== undefined
 }

@@ -70,12 +70,12 @@ export function applyReport(state: State, database: Database, report: Report): R
  * row is missing.
  */
 function noteEmptied({ sequences: { databases } }: State, database: Database, report: Report): void {
-  const { mark, isEmptied: wasEmptiedAtLevel6, emptied: before } = database.value
+  const { mark, isEmptied: hasEmptiedFlag, emptied: before } = database.value
   for (const confirmed of database.confirmed.values()) {
     const { emptied, found, unchecked, lost } = confirmed
     emptied.takeAll()
     if (isEmptied(report)) for (const range of [...found.list, ...unchecked.list]) emptied.add(range)
-    if (wasEmptiedAtLevel6) for (const range of lost.takeAll()) emptied.add(range)
+    if (hasEmptiedFlag) for (const range of lost.takeAll()) emptied.add(range)
     for (const range of lost.list) emptied.take(range)
     databases.changed(confirmed)
   }

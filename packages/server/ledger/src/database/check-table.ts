@@ -1,5 +1,4 @@
 import type { Session } from '../graph.ts'
-import { CAPACITY_LEVEL, LONE_TABLE_LEVEL, PROOF_LEVEL } from '../levels.ts'
 import type { SessionCommand } from '../operation.ts'
 import { hasServedSince } from '../recovery/interruptions.ts'
 import type { State } from '../state.ts'
@@ -9,7 +8,6 @@ import { noteTableAheadOfCluster, noteTimeline } from './counts.ts'
 import type { Database } from './database.ts'
 import { isDatabaseInFormerPlace } from './former-place.ts'
 import { noteUncommitted } from './held-doubts.ts'
-import { checkAtLevel6 } from './level6-check.ts'
 import { changeOfPlace, isInFormerPlace } from './moves.ts'
 import { renamingsOf } from './renamings.ts'
 import { isComplete, isEmptied, nextTask, ownMarkCounter, type Report, reportOf } from './report.ts'
@@ -58,16 +56,14 @@ export const sequenceCheckTable: SessionCommand<'sequence.checkTable'> = {
     const { committed, uncommitted, failure } = request
     const database = state.sequences.databases.open(session, request.database)
     if ((committed ?? uncommitted ?? failure) !== undefined) {
-      if (committed && (database || state.core.level >= CAPACITY_LEVEL))
-        noteCommitted(state, session, database?.value.id ?? request.database, committed)
+      if (committed) noteCommitted(state, session, database?.value.id ?? request.database, committed)
       if (database && uncommitted) noteUncommitted(state, database, uncommitted)
       if (database && failure) noteCheckAttempt(state, session, database, failure)
       return { ok: true, value: {} }
     }
     const isUnknown = request.start === 'otherServer' && database?.value.mark === undefined
     if (isUnknown) return { ok: true, value: { verdict: 'copy' } }
-    if (database === undefined) return { ok: true, value: state.core.level < CAPACITY_LEVEL ? CHECKED : {} }
-    if (state.core.level < PROOF_LEVEL) return { ok: true, value: checkAtLevel6(state, database, request) }
+    if (database === undefined) return { ok: true, value: {} }
     return { ok: true, value: answer(state, session, database, request) }
   },
 }
@@ -104,8 +100,7 @@ function answer(
   if (task === undefined && request.ifDue && !isCheckDue(database, core.wallMs)) return {}
   if (task === undefined) noteCheckAttempt(state, session, database)
   // Send the client a new task (one step of the table check) if the request includes none, or if the task uses an
-  // outdated name for its marker row. The name changes when the feature level or the table's id changes during the
-  // check.
+  // outdated name for its marker row. The name changes when the table's id changes during the check.
   if (task?.counter !== ownMarkCounter(database)) return nextTask(state, database, task)
   const stepsMax = start === undefined ? STEPS_MAX : START_STEPS_MAX
   const survey = (checked: TableCheckResult) => beginSurvey(state, database, task, checked, stepsMax)
@@ -144,13 +139,12 @@ function answer(
   }
   const objection = start && examineStart(state, database, start, task, report)
   if (objection !== undefined) return objection
-  // Decide whether the checked table is the real database, and not a copy. From feature level 8 on, a table can become
-  // the real database when no client reports from the previous table. That must not happen for an old table that
-  // remained after the database moved away, so the stricter rule of level 7 applies there.
-  const isOwn =
-    core.level < LONE_TABLE_LEVEL || isInFormerPlace(database, observer)
-      ? isDatabaseInFormerPlace(state, database, report, start !== undefined)
-      : isDatabase(state, database, report, start && task)
+  // Decide whether the checked table is the real database, and not a copy. A table can become the real database when no
+  // client reports from the previous table. That must not happen for an old table that remained after the database
+  // moved away, so a stricter rule applies there.
+  const isOwn = isInFormerPlace(database, observer)
+    ? isDatabaseInFormerPlace(state, database, report, start !== undefined)
+    : isDatabase(state, database, report, start && task)
   if (!isEmptied(report) && !isOwn) return noteOtherTable(state, database, report)
   noteTimeline(state, database, timeline)
   return survey(accept(state, database, task, report, start !== undefined))
@@ -208,7 +202,7 @@ function acceptUnmarked(state: State, database: Database, task: Task, report: Re
 
 /**
  * Records that a table check has begun or failed. Each check counts as failing until its result arrives, so failures
- * are also detected for clients of release 0.3.0, which do not report them.
+ * are also detected for clients that do not report them.
  */
 function noteCheckAttempt(
   { core, sequences }: State,

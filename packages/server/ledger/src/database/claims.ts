@@ -1,7 +1,6 @@
 import { rowBytes } from '../capacity/namespace.ts'
 import { NamespaceTable } from '../capacity/namespace-table.ts'
 import type { Core } from '../core.ts'
-import { CAPACITY_LEVEL } from '../levels.ts'
 import { byCodeUnits, nameKey, namespaceOf } from '../names.ts'
 import { count, flag, list, record, rowOf, type TypeOf, text } from '../row-shape.ts'
 import type { Row, RowKey } from '../rows.ts'
@@ -13,11 +12,6 @@ import type { Databases } from './databases.ts'
  * largest ones are kept. A smaller one takes effect when an administrator has dismissed the larger ones.
  */
 const CLAIMS_MAX = 16
-/**
- * The limit on the counters for which clients' reports of committed numbers are stored. It applies only below feature
- * level 7.
- */
-const COUNTERS_MAX = 100_000
 
 export const claimedShape = rowOf({
   /** The numbers of this counter that clients have reported as committed, the largest first. */
@@ -84,14 +78,9 @@ export class Claims {
     return this.table.get(nameKey(namespace, tableKey))?.largest?.value
   }
 
-  /**
-   * Stores a client's report of a committed number. Returns false if that number is already stored, or if the limit on
-   * counters is reached.
-   */
+  /** Stores a client's report of a committed number. Returns false if that number is already stored. */
   add(namespace: string, tableKey: string, claim: Omit<Claim, 'isDismissed'>): boolean {
     const key = nameKey(namespace, tableKey)
-    if (!this.table.has(key) && this.table.size >= COUNTERS_MAX && this.#core.level < CAPACITY_LEVEL)
-      return false
     const claimed = this.table.get(key) ?? new Claimed(key, [])
     if (claimed.claims.some(({ value }) => value === claim.value)) return false
     const claims = [...claimed.claims, { ...claim, isDismissed: false }]

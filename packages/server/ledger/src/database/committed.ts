@@ -1,7 +1,6 @@
 import type { RequestOf } from '@tranca/protocol'
 import { blocksNewCounters } from '../core.ts'
 import type { Session } from '../graph.ts'
-import { CAPACITY_LEVEL } from '../levels.ts'
 import { nameOf, namespaceOf } from '../names.ts'
 import { recordCounter } from '../sequence/changes.ts'
 import { countBetween, isValue } from '../sequence/digits.ts'
@@ -29,14 +28,11 @@ export function noteCommitted(state: State, session: Session, database: number, 
   // Detect whether clients have used a copy of this cluster that was started after the restore. The committed numbers
   // that they report may then come from that copy. In that case, their reports apply only to counters that are held
   // (stopped until an administrator releases them).
-  const isCopyUsed = core.lineage?.service?.copies.some(({ startMs }) => startMs > restoredMs) === true
+  const isCopyUsed = core.lineage?.service.copies.some(({ startMs }) => startMs > restoredMs) === true
   const keys = committed.map(({ counter }) => counter)
-  const named = (core.level < CAPACITY_LEVEL ? sequences.table.namespaces() : [namespace])
-    .flatMap((one) => countersByTableKey(sequences, one, keys))
-    // Two spellings of a company branch can give two counters the same key in the ERP's table. A committed number that
-    // a client reports for that key applies to the last of them in this list. Below feature level 7, the list is in the
-    // order in which the counters were loaded or created (`linkOrder`).
-    .sort((a, b) => (core.level < CAPACITY_LEVEL ? a.linkOrder - b.linkOrder : 0))
+  // Two spellings of a company branch can give two counters the same key in the ERP's table. A committed number that a
+  // client reports for that key applies to the last of them in this list.
+  const named = countersByTableKey(sequences, namespace, keys)
   const counters = new Map(named.map((counter) => [counter.tableKey, counter]))
   for (const { counter: key, value } of committed) {
     const counter = counters.get(key)

@@ -1,5 +1,4 @@
 import type { Step } from '../job/step.ts'
-import { CAPACITY_LEVEL } from '../levels.ts'
 import { holdCounter } from '../recovery/hold.ts'
 import type { State } from '../state.ts'
 import type { Confirmed, Database } from './database.ts'
@@ -7,8 +6,7 @@ import { isExpired } from './databases.ts'
 import { divide } from './ranges.ts'
 import type { Counted, RangeToCount } from './task.ts'
 
-// Applies the row counts from a check of the table `tranca_numbers` to the ledger. All feature levels share these
-// functions.
+// Applies the row counts from a check of the table `tranca_numbers` to the ledger.
 
 const PARTS = 16
 /**
@@ -23,9 +21,9 @@ export const TIMELINES_MAX = 16
  * lost numbers, because the right backup may have been restored meanwhile.
  */
 export function uncheckAll(state: State, database: Database): void {
-  const { level, limits, jobs } = state.core
+  const { limits, jobs } = state.core
   const { namespace, id } = database.value
-  if (level < CAPACITY_LEVEL || database.confirmed.size <= limits.stepMax) {
+  if (database.confirmed.size <= limits.stepMax) {
     for (const confirmed of database.confirmed.values()) uncheck(state, confirmed)
     return
   }

@@ -81,7 +81,12 @@ export const databaseShape = rowOf({
    * For these reservations, a missing row does not prove a rollback, so their numbers stay in doubt.
    */
   heldUpTo: count,
+  /**
+   * True if a check of release 0.3.0 found the table empty. The next accepted check then records the table as `emptied`,
+   * and its missing rows do not count as lost.
+   */
   isEmptied: flag,
+  /** When a check of release 0.3.0 last saw two tables in use. The next accepted check removes the field. */
   twinMs: optional(ms),
   aheadMs: optional(ms),
   /**
@@ -90,12 +95,10 @@ export const databaseShape = rowOf({
   first: optional(count),
   isAccepted: flag,
 
-  // The following fields exist from feature level 7 on.
-
   /**
    * True if the last mark (marker row that a check inserts into the ERP's table) is stored under a name that includes
-   * the database id. At feature level 6, the name includes only the namespace; `sharedMark` is the last mark with that
-   * older name.
+   * the database id. Tables may also have marks that release 0.3.0 wrote, whose name includes only the namespace.
+   * `sharedMark` is the last of those.
    */
   hasOwnMark: optional(flag),
   sharedMark: optional(count),
@@ -167,8 +170,6 @@ export const databaseShape = rowOf({
    * database's table. `timeline` identifies the database server according to the restored state.
    */
   survey: optional(record({ timeline: text, counters: list(surveyed) })),
-
-  // The following fields exist from feature level 9 on.
 
   /**
    * The locations (server and catalog) that the database has left, each with the last check made there, the most recent

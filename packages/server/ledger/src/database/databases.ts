@@ -3,7 +3,6 @@ import { NamespaceTable, type SortedTable } from '../capacity/namespace-table.ts
 import type { Core } from '../core.ts'
 import type { Session } from '../graph.ts'
 import type { DatabaseWork, WorkOf } from '../job/jobs.ts'
-import { CAPACITY_LEVEL, ORDER_LEVEL, PROOF_LEVEL, TABLE_CHECK_LEVEL } from '../levels.ts'
 import { byCodeUnits, nameKey } from '../names.ts'
 import type { Binding, Counter } from '../sequence/sequence.ts'
 import { Confirmed, confirmedKey, Database, type DatabaseChange, type DatabaseRow } from './database.ts'
@@ -20,12 +19,6 @@ const GENERATION_MS = 30 * 86_400_000
  * one counter need a new range for each turn.
  */
 const RANGES_MAX = 20_000
-/**
- * The limits on records of confirmed numbers and on databases. Both apply only below feature level 7. From that level
- * on, memory is the only limit.
- */
-const CONFIRMED_MAX = 200_000
-const DATABASES_MAX = 10_000
 
 /**
  * The application databases that record issued numbers in a table `tranca_numbers`, and the numbers that each database
@@ -43,7 +36,6 @@ export class Databases {
    * without the period.
    */
   readonly #byScope = new Map<string, Set<Confirmed>>()
-  #confirmedCount = 0
 
   constructor(core: Core) {
     this.#core = core
@@ -54,13 +46,9 @@ export class Databases {
     return this.#table.values()
   }
 
-  /**
-   * Returns the databases of a namespace, sorted by id. Below feature level 8, they are in the order in which this
-   * member has added them.
-   */
+  /** Returns the databases of a namespace, sorted by id. */
   in(namespace: string): Database[] {
-    const all = [...this.#table.in(namespace).values()]
-    return this.#core.level < ORDER_LEVEL ? all : all.sort((a, b) => a.value.id - b.value.id)
+    return [...this.#table.in(namespace).values()].sort((a, b) => a.value.id - b.value.id)
   }
 
   namespaces(): string[] {
@@ -157,10 +145,8 @@ export class Databases {
       this.#expire(known, generation)
       return known
     }
-    const isCounted = core.level < CAPACITY_LEVEL
-    for (const other of isCounted ? [...this.all()] : this.in(namespace))
-      this.#removeIfUnused(other, generation)
-    if (isCounted ? this.#table.size >= DATABASES_MAX : this.isFull(namespace)) return undefined
+    for (const other of this.in(namespace)) this.#removeIfUnused(other, generation)
+    if (this.isFull(namespace)) return undefined
     const database = this.link({
       namespace,
       id,
@@ -184,9 +170,7 @@ export class Databases {
    * and databases are then not checked for lost rows.
    */
   isFull(namespace: string): boolean {
-    const core = this.#core
-    if (core.level < CAPACITY_LEVEL) return this.#confirmedCount >= CONFIRMED_MAX
-    return core.namespaces.check(namespace, 'checks') !== undefined
+    return this.#core.namespaces.check(namespace, 'checks') !== undefined
   }
 
   /** Removes a database from the ledger, together with its alias ids and the records of its confirmed numbers. */
@@ -223,7 +207,6 @@ export class Databases {
    * reserved.
    */
   noteConfirmed(session: Session, counter: Counter, value: string, binding: Binding): void {
-    if (this.#core.level < TABLE_CHECK_LEVEL) return
     const generation = generationOf(binding.reservedMs)
     if (isExpired(generation, this.#core.wallMs)) return
     const confirmed =
@@ -233,17 +216,15 @@ export class Databases {
       this.#openConfirmed(session, counter, binding.database, generation)
     if (confirmed === undefined) return
     confirmed.unchecked.add({ from: value, to: value })
-    if (this.#core.level >= PROOF_LEVEL) {
-      const { database } = confirmed
-      const { reservedMs } = binding
-      // A number that was reserved before the table was found empty may have lost its row before this confirmation
-      // arrived. Its missing row must not count as a loss.
-      if (reservedMs < (database.value.emptied?.checkedBy.seenMs ?? 0))
-        confirmed.emptied.add({ from: value, to: value })
-      else if (reservedMs >= (database.latest?.reservedMs ?? 0)) {
-        database.latest = { counter: counter.tableKey, value, session: session.id, reservedMs, isNew: true }
-        this.#core.rows.mark(database)
-      }
+    const { database } = confirmed
+    const { reservedMs } = binding
+    // A number that was reserved before the table was found empty may have lost its row before this confirmation
+    // arrived. Its missing row must not count as a loss.
+    if (reservedMs < (database.value.emptied?.checkedBy.seenMs ?? 0))
+      confirmed.emptied.add({ from: value, to: value })
+    else if (reservedMs >= (database.latest?.reservedMs ?? 0)) {
+      database.latest = { counter: counter.tableKey, value, session: session.id, reservedMs, isNew: true }
+      this.#core.rows.mark(database)
     }
     this.changed(confirmed)
   }
@@ -323,7 +304,6 @@ export class Databases {
   }
 
   #count({ database, counter }: Confirmed, sign: 1 | -1): void {
-    this.#confirmedCount += sign
     const bytes = rowBytes.confirmed + CHARACTER_BYTES * counter.key.length
     this.#core.namespaces.open(database.value.namespace).charge('checks', sign * bytes)
   }
@@ -352,9 +332,9 @@ export class Databases {
   #expire(database: Database, generation: number): void {
     if (database.value.generation >= generation) return
     this.change(database, { generation })
-    const { level, limits, jobs } = this.#core
+    const { limits, jobs } = this.#core
     const { namespace, id } = database.value
-    if (level >= CAPACITY_LEVEL && database.confirmed.size > limits.stepMax)
+    if (database.confirmed.size > limits.stepMax)
       jobs.add({ kind: 'expire', namespace, after: '', database: id })
     else for (const confirmed of [...database.confirmed.values()]) this.#forgetIfExpired(confirmed)
   }

@@ -1,15 +1,12 @@
-// The rule by which feature level 7 decides whether a client's table of numbers is the application's real database or
-// another table, such as a copy. Log entries of that level are still replayed, so this behavior must never change. From
-// level 9 on, the rule also applies to a table at a location from which the database has moved away.
-
 import type { State } from '../state.ts'
 import { type Database, differ } from './database.ts'
 import { isBehind, type Report } from './report.ts'
 import { otherTable } from './two-tables.ts'
 
 /**
- * Returns true if the table of numbers that a client has checked for this report is the application's real database,
- * and not a copy or a lagging replica.
+ * Returns true if the table of numbers that a client has checked is the application's real database, and not a copy or
+ * a lagging replica. This rule is for a table at a location from which the database has moved away. It is stricter than
+ * `isDatabase`: such a table does not become the real database only because no client reports from the current one.
  */
 export function isDatabaseInFormerPlace(
   state: State,
@@ -32,9 +29,9 @@ export function isDatabaseInFormerPlace(
   if (lacksLast && checkedBy.session === observer.session) return true
   if (differ(checkedBy, observer, 'timeline', 'address', 'catalog')) return false
   // The checked table lacks rows and is at the same location as in the previous check, so the real database seems to
-  // have lost data. But a client of release 0.3.0 does not report its catalog (database name), and may see another
-  // table. So its report counts only if the client is starting, or if the session of the previous check has ended and
-  // no second table is in use (`isAlone`).
+  // have lost data. But a client that does not report its catalog (database name) may see another table. So its report
+  // counts only if the client is starting, or if the session of the previous check has ended and no second table is in
+  // use (`isAlone`).
   const isAlone =
     !state.sessions.table.has(checkedBy.session) && otherTable(state, database, observer.seenMs) === undefined
   return isStart || (lacksLast && (isAlone || (checkedBy.catalog !== '-' && observer.catalog !== '-')))

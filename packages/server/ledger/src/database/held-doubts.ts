@@ -1,4 +1,3 @@
-import { TABLE_CHECK_LEVEL } from '../levels.ts'
 import { namespaceOf } from '../names.ts'
 import { Doubt } from '../sequence/doubts.ts'
 import type { Reservation } from '../sequence/sequence.ts'
@@ -26,7 +25,7 @@ export function isHeld(open: Pick<Doubt, 'document' | 'binding'> | Reservation):
  */
 export function holdIfBehind({ core, sequences }: State, open: Reservation | Doubt): boolean {
   const { binding, counter, failures } = open
-  if (core.level < TABLE_CHECK_LEVEL || binding === undefined) return false
+  if (binding === undefined) return false
   if (isHeld(open)) return true
   const { heldUpTo = 0, uncommitted } =
     sequences.databases.get(namespaceOf(counter.key), binding.database)?.value ?? {}

@@ -1,4 +1,3 @@
-import { MOVES_LEVEL } from '../levels.ts'
 import type { State } from '../state.ts'
 import { type Database, type DatabaseChange, differ, type Observer } from './database.ts'
 import { isComplete, type Report } from './report.ts'
@@ -20,10 +19,10 @@ export function isInFormerPlace({ value }: Database, observer: Observer): boolea
  * (`otherCatalog`), after a client has checked the real database's table. Call it before `applyReport`, which
  * overwrites the location of the previous check.
  */
-export function changeOfPlace({ core, sessions }: State, database: Database, report: Report): DatabaseChange {
+export function changeOfPlace({ sessions }: State, database: Database, report: Report): DatabaseChange {
   const { checkedBy, formerPlaces = [], otherCatalog } = database.value
   const { observer } = report
-  if (core.level < MOVES_LEVEL || checkedBy === undefined) return {}
+  if (checkedBy === undefined) return {}
   const others = formerPlaces.filter((place) => !isSamePlace(place, observer))
   const move = !isSamePlace(checkedBy, observer) && {
     formerPlaces: [...others, checkedBy].slice(-FORMER_PLACES_MAX),
@@ -42,9 +41,9 @@ export function changeOfPlace({ core, sessions }: State, database: Database, rep
  * catalog (database name). If the database already lacked numbers before, nothing is recorded, so that these numbers
  * can still be declared as lost.
  */
-export function changeOfOtherPlace({ core }: State, { value }: Database, observer: Observer): DatabaseChange {
+export function changeOfOtherPlace({ value }: Database, observer: Observer): DatabaseChange {
   const { checkedBy, missingSinceMs } = value
-  if (core.level < MOVES_LEVEL || checkedBy === undefined || missingSinceMs !== undefined) return {}
+  if (checkedBy === undefined || missingSinceMs !== undefined) return {}
   return differ(checkedBy, observer, 'catalog') ? { otherCatalog: observer } : {}
 }
 

@@ -1,6 +1,5 @@
 import { counterKey, isAllDigits } from '@tranca/protocol'
 import type { NewCounter } from '../core.ts'
-import { EVIDENCE_LEVEL } from '../levels.ts'
 import { limitTable } from '../limits.ts'
 import { byCodeUnits, nameOf, namespaceOf } from '../names.ts'
 import { advance, countBetween, successor } from '../sequence/digits.ts'
@@ -46,8 +45,7 @@ const VALID_MS = 180_000
  * Discards the surveys (counts of the rows of held counters) of these databases, and requests new checks. Call this
  * function when counters become held, because earlier counts do not cover the time that the cluster has lost.
  */
-export function resetSurveys({ core, databases }: Sequences, affected: Iterable<Database>): void {
-  if (core.level < EVIDENCE_LEVEL) return
+export function resetSurveys({ databases }: Sequences, affected: Iterable<Database>): void {
   for (const database of affected) {
     const timeline = database.value.checkedBy?.timeline ?? '-'
     databases.change(database, { survey: { timeline, counters: [] }, isAsked: true })
@@ -117,14 +115,14 @@ export function continueSurvey(
  * those rows is finished.
  */
 export function surveyOf(
-  { core, sequences, sessions }: State,
+  { sequences, sessions }: State,
   { value }: Database,
   asked: NewCounter,
   nowMs: number,
 ) {
   const { survey, checkedBy } = value
   const key = tableKeyOf(asked)
-  const isWanted = core.level >= EVIDENCE_LEVEL && isSurveyed(sequences, asked)
+  const isWanted = isSurveyed(sequences, asked)
   const found = isWanted ? survey?.counters.find(({ counter }) => counter === key) : undefined
   const isDone = found?.todo.length === 0
   // If the largest number found is all nines, the counter may have continued with letters, which are not counted. The

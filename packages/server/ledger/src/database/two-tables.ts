@@ -88,8 +88,8 @@ export function isDatabase(state: State, database: Database, report: Report, sta
     !state.sessions.table.has(checkedBy.session) && (other === undefined || other.sinceMs > checkedBy.seenMs)
   if (differ(checkedBy, observer, 'address', 'catalog')) return isAlone
   // The checked table lacks rows, and is in the same location as at the last check, so the real database seems to have
-  // lost them. But a client of release 0.3.0 does not report its catalog (database name), and may see another table. So
-  // its report counts only if it is starting, or if the client of the last accepted check has ended (`isAlone`).
+  // lost them. But a client that does not report its catalog (database name) may see another table. So its report
+  // counts only if it is starting, or if the client of the last accepted check has ended (`isAlone`).
   return (
     start !== undefined || (lacksLast && (isAlone || (checkedBy.catalog !== '-' && observer.catalog !== '-')))
   )
@@ -109,7 +109,7 @@ export function noteOtherTable(
   const known = otherTable(state, database, core.wallMs)
   sequences.databases.change(database, {
     other: { checkedBy: observer, mark, sinceMs: known?.sinceMs ?? core.wallMs },
-    ...changeOfOtherPlace(state, database, observer),
+    ...changeOfOtherPlace(database, observer),
     // A newly found second table with the same database id may still turn out to be the real database. So a missing row
     // must not free the numbers that were reserved until now (`heldUpTo`), and all clients are asked to check their
     // tables.

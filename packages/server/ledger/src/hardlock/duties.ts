@@ -7,7 +7,7 @@ import type { Hardlocks } from './hardlocks.ts'
 
 export type HardlocksView = Pick<
   Hardlocks,
-  'escrows' | 'enrolled' | 'struck' | 'isMissing' | 'isOver' | 'isUnproved' | 'needsProofs'
+  'escrows' | 'enrolled' | 'struck' | 'isMissing' | 'isOver' | 'isUnproved'
 >
 
 /**
@@ -24,25 +24,18 @@ export const grantingOperations: ReadonlySet<CommandName> = new Set([
 ])
 
 /**
- * Stores the data for checking hardlocks (USB or TPM keys) in the old format. Only leaders of releases before feature
- * level 3 send this command.
+ * Stores an escrow of hashes, which nothing reads. No release proposes this duty, but members of release 0.6.0 would
+ * store it, so it is refused only from `NO_HASH_ESCROW_LEVEL` on.
  */
 export const hardlockEscrow: Duty<'hardlock.escrow'> = ({ hardlocks }, request) => {
+  if (!hardlocks.hasHashEscrows) return refuse('noHardlock')
   const { challenge, term, members, hashes, spent } = request
-  hardlocks.addOld({ challenge, term, members, hashes }, spent)
+  hardlocks.addHashEscrow({ challenge, term, members, hashes }, spent)
   return DONE
 }
 
-/**
- * Records, without a proof, which member has a hardlock (USB or TPM key). Only leaders of releases before feature level
- * 3 send this command, and it is refused from that level on.
- */
-export const hardlockEnrolled: Duty<'hardlock.enrolled'> = ({ hardlocks }, { serial, member, spent }) => {
-  if (hardlocks.needsProofs) return refuse('noHardlock')
-  hardlocks.enroll(serial, member)
-  hardlocks.addOld(undefined, spent)
-  return DONE
-}
+/** Refuses the statement that a member has a hardlock (USB or TPM key), because it comes without a proof. */
+export const hardlockEnrolled: Duty<'hardlock.enrolled'> = () => refuse('noHardlock')
 
 /**
  * Stores a verifier: a challenge and a public key with which members check the hardlock (USB or TPM key) of the next
@@ -89,7 +82,7 @@ export const hardlockStruck: Duty<'hardlock.struck'> = (
 
 /**
  * Records whether the current leader has a hardlock (USB or TPM key). If the license key requires one, the leader must
- * prove it with a signature, from feature level 3 on.
+ * prove it with a signature.
  */
 export const hardlockLed: Duty<'hardlock.led'> = (state, { isMissing, graceMs, proof }) => {
   const { hardlocks, licenses, sessions, waiters } = state
@@ -97,7 +90,7 @@ export const hardlockLed: Duty<'hardlock.led'> = (state, { isMissing, graceMs, p
     hardlocks.lead(graceMs)
     return DONE
   }
-  if (hardlocks.needsProofs && licenses.validity.asksForHardlock) {
+  if (licenses.validity.asksForHardlock) {
     if (proof === undefined || !isLeaderProofValid(state, proof)) return refuse('noHardlock')
     hardlocks.prove()
   }

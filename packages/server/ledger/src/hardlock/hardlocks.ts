@@ -1,6 +1,6 @@
 import type { Verifier } from '@tranca/license-key'
 import type { Core } from '../core.ts'
-import { SIGNED_PROOFS_LEVEL } from '../levels.ts'
+import { NO_HASH_ESCROW_LEVEL } from '../levels.ts'
 import type { Row, RowKey } from '../rows.ts'
 
 /**
@@ -20,16 +20,16 @@ const DEVICES_MAX = 128
 const EXCUSED_MS = 15_000
 
 /**
- * The data for checking hardlocks (USB or TPM keys) that releases before feature level 3 store. This release does not
- * use it, but keeps it while such members take part, because all members must write the same rows.
+ * The content of the duty `hardlock.escrow`. Nothing reads it. It is stored below `NO_HASH_ESCROW_LEVEL`, because all
+ * members must write the same rows.
  */
-export interface OldEscrow {
+interface HashEscrow {
   readonly challenge: string
   readonly term: number
   readonly members: readonly number[]
   readonly hashes: string
 }
-const OLD_SPENT_MAX = 4_096
+const SPENT_MAX = 4_096
 
 /**
  * The replicated state about the members' hardlocks (the USB or TPM keys that a leader needs to grant licenses). It is
@@ -60,8 +60,9 @@ export class Hardlocks implements Row {
   provedTerm = 0
   /** Until this cluster time, the leader may grant licenses without having proved its hardlock (USB or TPM key). */
   excusedMs = 0
-  oldEscrows: readonly OldEscrow[] = []
-  readonly oldSpent = new Set<string>()
+  hashEscrows: readonly HashEscrow[] = []
+  /** The challenges that the duty `hardlock.escrow` has listed as used. */
+  readonly spent = new Set<string>()
   exists = false
   dirtyAt = -1
   stored = false
@@ -87,18 +88,23 @@ export class Hardlocks implements Row {
     this.#changed()
   }
 
-  addOld(escrow: OldEscrow | undefined, spent: readonly string[]): void {
-    if (escrow !== undefined) this.oldEscrows = [...this.oldEscrows, escrow].slice(-ESCROWS_MAX)
-    for (const challenge of spent) this.oldSpent.add(challenge)
-    dropOldest(this.oldSpent, OLD_SPENT_MAX)
+  /** True if the cluster's feature level stores `hashEscrows` and `spent`. */
+  get hasHashEscrows(): boolean {
+    return this.#core.level < NO_HASH_ESCROW_LEVEL
+  }
+
+  addHashEscrow(escrow: HashEscrow, spent: readonly string[]): void {
+    this.hashEscrows = [...this.hashEscrows, escrow].slice(-ESCROWS_MAX)
+    for (const challenge of spent) this.spent.add(challenge)
+    dropOldest(this.spent, SPENT_MAX)
     this.#changed()
   }
 
-  /** Deletes the hardlock data in the old format, once all members support feature level 3. */
-  dropOld(): void {
-    if (!this.exists) return
-    this.oldEscrows = []
-    this.oldSpent.clear()
+  /** Deletes the fields of the row that the cluster's feature level does not store. Call it when the level has risen. */
+  followLevel(): void {
+    if (!this.exists || this.hasHashEscrows) return
+    this.hashEscrows = []
+    this.spent.clear()
     this.#changed()
   }
 
@@ -128,19 +134,11 @@ export class Hardlocks implements Row {
   }
 
   /**
-   * True if a leader must prove its hardlock (USB or TPM key) with a signature. Below feature level 3, members trust
-   * the leader's statement.
-   */
-  get needsProofs(): boolean {
-    return this.#core.level >= SIGNED_PROOFS_LEVEL
-  }
-
-  /**
    * True if the leader of the current term has not proved its hardlock (USB or TPM key) yet. That matters only if the
-   * license key requires one. Always false below feature level 3, which has no proofs.
+   * license key requires one.
    */
   get isUnproved(): boolean {
-    return this.needsProofs && this.provedTerm !== this.#term
+    return this.provedTerm !== this.#term
   }
 
   get isExcused(): boolean {
@@ -184,18 +182,11 @@ export class Hardlocks implements Row {
 
   /**
    * True if the hardlock (USB or TPM key) has been missing for the whole grace period. The cluster then also refuses
-   * new requests for locks, codes, permits and numbers.
+   * new requests for locks, codes, permits and numbers. Waiting requests keep their places in the queues until a leader
+   * has a hardlock.
    */
   get isOver(): boolean {
     return this.isMissing && this.#core.timeMs >= this.missingEndsMs
-  }
-
-  /**
-   * True if waiting requests get no grants, because the hardlock (USB or TPM key) has been missing beyond the grace
-   * period. They keep their places in the queues until a leader has a hardlock. Always false below feature level 3.
-   */
-  get isOverForWaiters(): boolean {
-    return this.isOver && this.needsProofs
   }
 
   #changed(): void {
@@ -208,11 +199,11 @@ export class Hardlocks implements Row {
   }
 
   rowValue() {
-    const { escrows, missingSinceMs, missingEndsMs, provedTerm, excusedMs } = this
+    const { escrows, hasHashEscrows, missingSinceMs, missingEndsMs, provedTerm, excusedMs } = this
     return {
-      escrows: this.oldEscrows,
+      ...(hasHashEscrows && { escrows: this.hashEscrows }),
       enrolled: [...this.enrolled],
-      spent: [...this.oldSpent],
+      ...(hasHashEscrows && { spent: [...this.spent] }),
       missingSinceMs,
       missingEndsMs,
       ...(this.struck.size > 0 && { struck: [...this.struck] }),

@@ -2,14 +2,11 @@ import { count, list, ms, optional, record, rowOf, type TypeOf, text, tuple } fr
 import type { Table } from '../table.ts'
 
 const shape = rowOf({
-  /**
-   * The data for checking hardlocks (USB or TPM keys) in the old format. Like `spent`, it is used only below feature
-   * level 3.
-   */
-  escrows: list(record({ challenge: text, term: count, members: list(count), hashes: text })),
+  /** The data of the duty `hardlock.escrow`. Like `spent`, it is absent from `NO_HASH_ESCROW_LEVEL` on. */
+  escrows: optional(list(record({ challenge: text, term: count, members: list(count), hashes: text }))),
   /** The pairs of a hardlock's serial number and the id of the member that has this device. */
   enrolled: list(tuple(text, count)),
-  spent: list(text),
+  spent: optional(list(text)),
   missingSinceMs: ms,
   missingEndsMs: ms,
   /** The serial numbers of the hardlocks that an administrator has declared lost. Absent if there are none. */
@@ -33,8 +30,8 @@ export const hardlockTable: Table<'y', HardlocksRow> = {
   rows: ({ hardlocks }) => (hardlocks.exists ? [hardlocks] : []),
   restore({ hardlocks }, rows) {
     for (const { value } of rows) {
-      hardlocks.oldEscrows = value.escrows
-      for (const challenge of value.spent) hardlocks.oldSpent.add(challenge)
+      hardlocks.hashEscrows = value.escrows ?? []
+      for (const challenge of value.spent ?? []) hardlocks.spent.add(challenge)
       hardlocks.escrows = value.verifiers ?? []
       for (const [serial, member] of value.enrolled) hardlocks.enrolled.set(serial, member)
       for (const serial of value.struck ?? []) hardlocks.struck.add(serial)

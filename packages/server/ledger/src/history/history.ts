@@ -3,7 +3,6 @@ import type { HistoryKind, RequestOf, ResultOf } from '@tranca/protocol'
 import type { HistoryLine } from '../contract.ts'
 import type { Core } from '../core.ts'
 import type { Session } from '../graph.ts'
-import { HISTORY_LEVEL, INCIDENT_LEVEL, RECOVERY_FILE_LEVEL, TRAIL_LEVEL } from '../levels.ts'
 import type { Row, RowKey } from '../rows.ts'
 import { type Target, Trail, type TrailRow } from './trail.ts'
 
@@ -145,12 +144,18 @@ export class History {
   write(kind: HistoryKind, note?: HistoryNote): void
   write(kind: string, note?: HistoryNote): void
   write(kind: string, { name = '', by = '', value = '', reason = '', ...more }: HistoryNote = {}): void {
-    const { level, rows, wallMs: atMs } = this.#core
-    if (level < HISTORY_LEVEL) return
+    const { rows, wallMs: atMs } = this.#core
     this.#last += 1
-    const view = { id: this.#last, atMs, kind, name, by, value, reason }
-    const fit = () => ({ name: fitted(name), value: fitted(value), reason: fitted(reason) })
-    const line = new Line(level < TRAIL_LEVEL ? view : { ...view, ...fit(), ...more })
+    const line = new Line({
+      id: this.#last,
+      atMs,
+      kind,
+      name: fitted(name),
+      by,
+      value: fitted(value),
+      reason: fitted(reason),
+      ...more,
+    })
     this.#lines.set(this.#last, line)
     this.#classOf(line).count += 1
     if (isRefusalKind(kind)) this.#refusals += 1
@@ -158,12 +163,9 @@ export class History {
     this.#forgetOld()
   }
 
-  /**
-   * Writes the history line of a session's command, but only from feature level {@link TRAIL_LEVEL} on. Use it for
-   * commands that write no line below that level.
-   */
+  /** Writes the history line of a session's command. */
   record(kind: HistoryKind, { who }: Session, note: HistoryNote): void {
-    if (this.#core.level >= TRAIL_LEVEL) this.write(kind, { ...note, by: who })
+    this.write(kind, { ...note, by: who })
   }
 
   /**
@@ -176,7 +178,7 @@ export class History {
     this.#change({ batches: [...batches, batch].slice(-BATCHES_MAX) })
     for (const { kind, count, ageMs, ...note } of notes) {
       const sinceMs = Math.max(0, this.#core.wallMs - ageMs)
-      if (kind === 'recoveryFile.written' && this.#core.level >= RECOVERY_FILE_LEVEL)
+      if (kind === 'recoveryFile.written')
         this.#change({ recoveryFile: { atMs: sinceMs, settings: note.value } })
       if (isRefusalKind(kind) && !this.#hasRoomForRefusal) {
         const before = this.trail.value!.uncounted ?? { count: 0, sinceMs }
@@ -236,7 +238,6 @@ export class History {
   restored(before: string, { by, index, isCopy }: { by: string; index: number; isCopy?: boolean }): void {
     const last = this.#last
     this.write('cluster.restored', { by, value: String(index) })
-    if (this.#core.level < TRAIL_LEVEL) return
     const oldest = this.#older().at(-1)?.view.id ?? this.#oldest
     const earlier = (this.trail.value?.earlier ?? []).filter((one) => one.last >= oldest)
     this.#change({ earlier: [...earlier, { last, incarnation: before }] })
@@ -345,7 +346,6 @@ export class History {
   }
 
   #withIncarnation(view: HistoryLine): HistoryLine {
-    if (this.#core.level < TRAIL_LEVEL) return view
     const { incarnation } = this.trail.value?.earlier.find(({ last }) => view.id <= last) ?? this.#core
     return { ...view, incarnation }
   }
@@ -399,7 +399,7 @@ export class History {
   }
 
   #forgetOld(): void {
-    const { level, limits, rows } = this.#core
+    const { limits, rows } = this.#core
     const { target } = this
     while (this.#lines.size > limits.historyMax) {
       const isUnsent = this.#oldest > (target?.sent ?? 0)
@@ -408,7 +408,7 @@ export class History {
       if (isUnsent && isRefusalKind(oldest.view.kind)) this.#refusals -= 1
       this.#lines.delete(this.#oldest)
       this.#oldest += 1
-      if (level >= INCIDENT_LEVEL && !isRefusalKind(oldest.view.kind)) {
+      if (!isRefusalKind(oldest.view.kind)) {
         oldest.isOlder = true
         this.#classOf(oldest).older.push(oldest)
         rows.mark(oldest)

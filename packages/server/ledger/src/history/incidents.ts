@@ -3,7 +3,6 @@ import type { HistoryLine } from '../contract.ts'
 import type { Core } from '../core.ts'
 import type { Session } from '../graph.ts'
 import { hashOf } from '../hash-table.ts'
-import { INCIDENT_LEVEL, REFUSED_USERS_LEVEL } from '../levels.ts'
 import { count, list, ms, optional, record, rowOf, type TypeOf, text, whole } from '../row-shape.ts'
 import type { Row, RowKey } from '../rows.ts'
 import type { History } from './history.ts'
@@ -134,7 +133,6 @@ export class Incidents {
    */
   hit(kind: (typeof HIT_KINDS)[number], session: Session, subject: string, users: readonly string[]): void {
     const isRefusal = kind === 'users.refused'
-    if (this.#core.level < (isRefusal ? REFUSED_USERS_LEVEL : INCIDENT_LEVEL)) return
     if (session.installation !== 'production') return
     const { namespace } = session
     const shared = isRefusal ? `${kind} ${subject}` : kind

@@ -1,6 +1,5 @@
 import type { CommandRequest, ReadRequest } from '@tranca/protocol'
 import { recountStep } from '../database/counts.ts'
-import { JOB_WAIT_LEVEL } from '../levels.ts'
 import { holdStep } from '../recovery/hold.ts'
 import { type Refusal, refuse } from '../result.ts'
 import { acceptStep } from '../sequence/accept.ts'
@@ -30,8 +29,8 @@ const steps: { readonly [K in Work['kind']]: Step<K> } = {
 
 /** Runs one step of the next background job. The queue of jobs must not be empty. */
 export function runStep(state: State): void {
-  const { jobs, level, timeMs } = state.core
-  const job = level < JOB_WAIT_LEVEL ? jobs.queue[0]! : jobs.nextInTurn()
+  const { jobs, timeMs } = state.core
+  const job = jobs.nextInTurn()
   const { work } = job
   jobs.noteStep(job, (steps[work.kind] as Step<Work['kind']>)(state, work), timeMs + PAUSE_MS)
   state.waiters.settle()

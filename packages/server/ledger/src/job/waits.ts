@@ -4,7 +4,6 @@ import { CHARACTER_BYTES } from '../capacity/namespace.ts'
 import type { Core } from '../core.ts'
 import type { ClientCommand } from '../entry.ts'
 import { type Owner, type Session, Waiter, type WaiterFields } from '../graph.ts'
-import { JOB_WAIT_LEVEL } from '../levels.ts'
 import { limitTable } from '../limits.ts'
 import { type Refusal, type Result, refuse } from '../result.ts'
 import type { ClaimsRow } from '../wait/claims.ts'
@@ -46,11 +45,10 @@ export class JobWaits {
 
   /**
    * Returns true if a background job may be the only reason for this refusal, so that the command should wait for the
-   * job instead. Always false below feature level 8.
+   * job instead.
    */
   isTooEarly({ namespace }: Session, { cause }: Refusal): boolean {
-    const { jobs, level } = this.#core
-    if (level < JOB_WAIT_LEVEL) return false
+    const { jobs } = this.#core
     return cause === 'namespaceBusy' || (cause === 'sequenceHeld' && jobs.isAccepting(namespace))
   }
 

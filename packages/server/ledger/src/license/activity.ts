@@ -1,6 +1,5 @@
 import type { Core } from '../core.ts'
 import type { Session } from '../graph.ts'
-import { ACTIVITY_LEVEL } from '../levels.ts'
 import type { Grant } from './grant.ts'
 
 // When an owner uses locks, semaphores, codes or numbers, all its license grants count as active, so they do not reach
@@ -17,7 +16,6 @@ export function isWork(op: string): boolean {
 }
 
 export function noteWork(core: Core, session: Session, owner: string): void {
-  if (core.level < ACTIVITY_LEVEL) return
   const grant = session.owners.get(owner)?.oldestGrant as Grant | undefined
   if (grant === undefined || grant.worked?.timeMs === core.timeMs) return
   grant.worked = { timeMs: core.timeMs, wallMs: core.wallMs }

@@ -1,5 +1,5 @@
 import { dayEndMs, type LicenseKey } from '@tranca/license-key'
-import { replacedMsOf, startMsOf } from '@tranca/license-key/internal'
+import { type KeyPeriod, replacedMsOf, startMsOf } from '@tranca/license-key/internal'
 import { expect } from '@tranca/messages'
 import { type Found, invalid, type Refusal, refuse } from '../result.ts'
 import { KeyPlan } from './key-plan.ts'
@@ -12,11 +12,10 @@ import type { Validity } from './validity.ts'
 const WAITING_MAX = 24
 
 interface Admitted extends Found {
-  /**
-   * The schedule of license keys, including the new key. Absent below `SCHEDULE_LEVEL`, the feature level from which a
-   * key can wait for its first day.
-   */
-  readonly plan?: KeyPlan
+  /** The schedule of license keys, including the new key. */
+  readonly plan: KeyPlan
+  /** The period of the schedule in which the new key comes into force. */
+  readonly period: KeyPeriod
 }
 
 /**
@@ -30,8 +29,9 @@ export function admitKey(validity: Validity, key: LicenseKey): Admitted | Refusa
   const have = Math.max(0, ...others.map((each) => each.serial))
   const nowMs = validity.nowWith(key)
   const keys = [...others, key]
-  const plan = validity.hasSchedule ? KeyPlan.of(keys, nowMs) : undefined
-  if (serial < have && (plan?.periodOf(key) === undefined || wasReplaced(validity, key))) {
+  const plan = KeyPlan.of(keys, nowMs)
+  const period = plan?.periodOf(key)
+  if (serial < have && (period === undefined || wasReplaced(validity, key))) {
     return refuse('keyOlder', { have, got: serial })
   }
   // Refuse a license key whose serial number is already installed, unless the stored key has failed its integrity
@@ -39,21 +39,20 @@ export function admitKey(validity: Validity, key: LicenseKey): Admitted | Refusa
   if (others.length < stored.length && validity.restriction === '') {
     return refuse('keyReplayed', { kind: 'license', serial })
   }
-  const hasNoDay = validity.hasSchedule && plan?.periodOf(key) === undefined
-  if (hasNoDay || nowMs >= dayEndMs(validUntil, key.utcOffsetMinutes)) {
+  if (plan === undefined || period === undefined || nowMs >= dayEndMs(validUntil, key.utcOffsetMinutes)) {
     return refuse('keyExpired', { validUntil, nowMs })
   }
   const waiting = keys.filter((each) => startMsOf(each) > nowMs && replacedMsOf(each, keys) > startMsOf(each))
   if (waiting.length > WAITING_MAX && waiting.includes(key)) {
     return invalid('waitingKeys', waiting.length, expect('range', { min: 0, max: WAITING_MAX }))
   }
-  return { ok: true, ...(plan && { plan }) }
+  return { ok: true, plan, period }
 }
 
 /**
  * Returns true if this license key was already replaced by a key whose content has been deleted. The history entry of a
- * deleted key is enough to decide that. Earlier releases kept the content of only the last installed key, even if its
- * first day was in the future.
+ * deleted key is enough to decide that. Rows that earlier releases wrote have the content of only the last installed
+ * key, even if its first day is in the future.
  */
 function wasReplaced(validity: Validity, key: LicenseKey): boolean {
   const { utcOffsetMinutes } = key

@@ -25,9 +25,9 @@ export class LicenseRequest implements Found {
   /** The business group that the application sent. It can differ from the group that the license key assigns. */
   readonly callerGroup: string
   /**
-   * True if the stricter counting rules apply. The request must then give every field by which a product identifies a
-   * consumer (such as user and group). Also, an on-demand product that is over its limit blocks the later products in
-   * the request's list.
+   * True for a check-out, and false for a loan, a lease or an assignment. A check-out must give every field by which a
+   * product identifies a consumer (such as user and group). Also, an on-demand product that is over its limit blocks
+   * the later products in the request's list.
    */
   readonly isStrict: boolean
   /** True if a named-user product serves this request only when the user already has an assigned unit. */

@@ -37,7 +37,7 @@ export const licenseAssign: SessionCommand<'license.assign', NamedPool> = {
     if (seat === undefined) {
       noteServed(licenses, askedFor(session, pool, user))
       const fresh = licenses.seats.newSeat(pool, user, subjectOf(user), 1)
-      fresh.isUnused = licenses.isStrict
+      fresh.isUnused = true
       licenses.seats.assign(fresh, session.who)
       licenses.tally.measure(pool)
     } else if (!seat.assigned) {

@@ -1,7 +1,5 @@
 import { expect } from '@tranca/messages'
 import type { LicenseRule } from '../contract.ts'
-import { natures } from '../frozen-texts.ts'
-import { SHARED_LOAN_LEVEL, SITE_CHECK_LEVEL } from '../levels.ts'
 import { BORROW_DAYS_MAX, BORROWS_PER_SEAT_MAX } from '../limits.ts'
 import { isName, isOwner, NAME_EXPECTED, OWNER_EXPECTED } from '../names.ts'
 import type { SessionCommand } from '../operation.ts'
@@ -14,10 +12,10 @@ import { deny } from './explain.ts'
 import { lend } from './lend.ts'
 import type { Licenses } from './licenses.ts'
 import { isLostToCenter, leasedLoanEndMs, loanEndMs } from './loan-end.ts'
+import { natures } from './natures.ts'
 import type { Pool } from './pool.ts'
 import { subjectOf } from './rules.ts'
 import type { Seat } from './seat.ts'
-import { namespaceField } from './tenants.ts'
 import { noteServed } from './unmet-demand.ts'
 
 // `license.borrow` lends a license unit to a user for offline use. The unit counts as used until it is returned or the
@@ -41,16 +39,15 @@ export const licenseBorrow: SessionCommand<'license.borrow', LicenseRequest> = {
       if (site === undefined) return refuse('unknownSite', { site: user })
       return refuse('notDelegated', { site: site.name, product, max: site.shares.get(product)?.max ?? 0 })
     }
-    const { isStrict } = licenses
     const borrower = borrowerOf(licenses, pool, user, share === undefined ? group : '')
-    const fields = { ...borrower, units: 1, priority: 0, feature: '', isBorrow: isStrict }
+    const fields = { ...borrower, units: 1, priority: 0, feature: '', isBorrow: true }
     const asked = new LicenseRequest(session, owner, pool === undefined ? [] : [pool], fields)
     if (pool === undefined || licenses.validity.refusal() !== undefined)
       return deny(licenses, asked, [product])
     if (!pool.isCounted) {
       return refuse('wrongNature', { product, nature: pool.spec.nature, expected: natures.withUnits })
     }
-    const own = licenses.isStrict ? (asked.seat ?? pool.seats.get(asked.keyIn(pool) ?? '')) : undefined
+    const own = asked.seat ?? pool.seats.get(asked.keyIn(pool) ?? '')
     if (own !== undefined && own.borrows >= BORROWS_PER_SEAT_MAX) {
       return refuse('borrowExceeded', { product, borrowed: own.borrows, max: BORROWS_PER_SEAT_MAX })
     }
@@ -58,14 +55,13 @@ export const licenseBorrow: SessionCommand<'license.borrow', LicenseRequest> = {
     if (rule !== undefined) {
       return refuse('borrowExceeded', { product, borrowed: pool.borrowed, max: rule.amount, rule })
     }
-    const isLost = licenses.core.level >= SITE_CHECK_LEVEL && isLostToCenter(licenses, pool, user)
+    const isLost = isLostToCenter(licenses, pool, user)
     return !isLost && licenses.decide(asked, undefined) ? asked : deny(licenses, asked, [product])
   },
 
   take({ licenses, core }, session, { owner, user, untilWallMs: wantedMs }, asked) {
     const pool = asked.chosen!
-    const isChecked = core.level >= SITE_CHECK_LEVEL
-    const isLeased = isChecked && pool.delegated > 0
+    const isLeased = pool.delegated > 0
     const untilWallMs = isLeased
       ? Math.min(wantedMs, leasedLoanEndMs(licenses, pool, asked.subject.user))
       : wantedMs
@@ -73,24 +69,24 @@ export const licenseBorrow: SessionCommand<'license.borrow', LicenseRequest> = {
     const seat = licenses.seats.seatFor(asked, pool, asked.verdict)
     if (asked.seat !== undefined) licenses.loans.countFor(seat, asked.subject)
     licenses.usage.checkedOut(licenses.tally.accountOf(seat))
-    const sinceMs = nowOf(licenses)
+    const sinceMs = licenses.validity.nowMs()
     const deadlineMs = core.timeMs + (untilWallMs - sinceMs)
     // Use the first characters of the session's secret key as the secret in the loan's ticket (the code needed to
     // return the unit). They do not reveal the rest of the key.
-    const secret = licenses.isStrict ? session.key.slice(0, SECRET_LENGTH) : ''
+    const secret = session.key.slice(0, SECRET_LENGTH)
     const entry = new Borrow(seat, core.nextOrder(), {
       sinceMs,
       untilWallMs,
       deadlineMs,
       secret,
-      ...namespaceField(core, session),
+      namespace: session.namespace,
     })
     lend(licenses, entry)
     // Check whether the borrower is a site (another cluster of the customer). A site gives the unit to its own users,
     // so a named-user unit must not stay assigned to the site after the loan ends.
     const share = licenses.sites.share(user, pool.product)
-    if (licenses.isStrict && share !== undefined) licenses.seats.unassign(seat)
-    if (isChecked && share?.site?.used.has(pool.product) === false) {
+    if (share !== undefined) licenses.seats.unassign(seat)
+    if (share?.site?.used.has(pool.product) === false) {
       share.site.used.set(pool.product, 0)
       core.rows.mark(share.site)
     }
@@ -120,7 +116,7 @@ function borrowerOf(
   user: string,
   named: string | undefined,
 ): Pick<LicenseRequestFields, 'subject' | 'seat'> {
-  if (pool === undefined || licenses.core.level < SHARED_LOAN_LEVEL) return { subject: subjectOf(user) }
+  if (pool === undefined) return { subject: subjectOf(user) }
   const seat = licenses.loans.seatToShare(pool, user)
   if (seat?.firstGrant !== undefined) return { seat, subject: { ...seat.firstGrant.subject, user } }
   const known = seat?.subject ?? subjectOf(user)
@@ -129,22 +125,17 @@ function borrowerOf(
 }
 
 function checkGroup(licenses: Licenses, product: number, group: string | undefined): Refusal | undefined {
-  if (group === undefined || licenses.core.level < SHARED_LOAN_LEVEL) return undefined
+  if (group === undefined) return undefined
   if (!isName(group) || !isText(group)) return invalid('group', group, NAME_EXPECTED)
   const options = licenses.catalog.hasGroups ? groupsOf(licenses, product) : []
   if (options.length === 0 || options.includes(group)) return undefined
   return invalid('group', group, expect('anyOf', { options }))
 }
 
-function nowOf({ isStrict, validity, core }: Licenses): number {
-  return isStrict ? validity.nowMs() : core.wallMs
-}
-
-function checkEnd(licenses: Licenses, untilWallMs: number, endMs: number): Refusal | undefined {
-  const { isStrict, validity } = licenses
-  const nowMs = nowOf(licenses)
+function checkEnd({ validity }: Licenses, untilWallMs: number, endMs: number): Refusal | undefined {
+  const nowMs = validity.nowMs()
   const longestMs = nowMs + BORROW_DAYS_MAX * 86_400_000
-  const isEnding = isStrict && validity.refusal() === undefined && endMs < longestMs
+  const isEnding = validity.refusal() === undefined && endMs < longestMs
   const lastMs = isEnding ? endMs : longestMs
   if (Number.isSafeInteger(untilWallMs) && untilWallMs > nowMs && untilWallMs <= lastMs) return undefined
   const expected = expect('range', { min: nowMs + 1, max: lastMs })
@@ -166,8 +157,7 @@ function brokenLimit(licenses: Licenses, pool: Pool, asked: LicenseRequest): Lic
       if (entry.seat.pool !== pool) continue
       if (pool.rules.match(entry.seat.subject).some((bound) => bound.rule === rule)) seats.push(entry.seat)
     }
-    const isByUnit = licenses.core.level >= SHARED_LOAN_LEVEL
-    const borrowed = isByUnit ? new Set(seats.filter((seat) => seat !== asked.seat)).size : seats.length
+    const borrowed = new Set(seats.filter((seat) => seat !== asked.seat)).size
     if (borrowed >= rule.amount!) return rule
   }
   return undefined

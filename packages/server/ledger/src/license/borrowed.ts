@@ -10,11 +10,11 @@ export class Borrow implements Row {
   readonly order: number
   seat: Seat
   /**
-   * The unguessable part of the loan's ticket, so that the ticket proves who borrowed the unit. Empty for loans made
-   * below feature level 3.
+   * The unguessable part of the loan's ticket, so that the ticket proves who borrowed the unit. Empty for loans that
+   * earlier releases stored without one.
    */
   readonly secret: string
-  /** The namespace of the session that borrowed the unit. Undefined below feature level 8. */
+  /** The namespace of the session that borrowed the unit. Undefined in rows that earlier releases wrote. */
   readonly namespace: string | undefined
   /**
    * The start (`sinceMs`) and the end (`untilWallMs`) of the loan, on the ledger's calendar. The loan's signed token is

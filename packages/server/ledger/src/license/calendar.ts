@@ -1,5 +1,4 @@
 import type { Core } from '../core.ts'
-import { COUNTING_LEVEL, SCHEDULE_LEVEL } from '../levels.ts'
 import { HOUR_MS } from './hours.ts'
 import type { ValidityRow } from './row-shapes.ts'
 
@@ -72,10 +71,10 @@ export class Calendar {
    * @returns false if the time is a large forward jump that is not confirmed yet, and true in all other cases
    */
   tell(wallMs: number, hasKey: boolean): boolean {
-    const { level, timeMs } = this.#core
-    if (level >= COUNTING_LEVEL) this.#lastReport = { wallMs, timeMs }
+    const { timeMs } = this.#core
+    this.#lastReport = { wallMs, timeMs }
     const now = this.nowMs()
-    if (!this.exists || (level >= COUNTING_LEVEL && !hasKey)) return this.set(wallMs)
+    if (!this.exists || !hasKey) return this.set(wallMs)
     if (wallMs <= now + JUMP_MS_MAX) return this.set(Math.max(now, wallMs))
     const first = this.#pending
     const between = first === undefined ? 0 : timeMs - first.timeMs
@@ -93,14 +92,14 @@ export class Calendar {
   }
 
   /**
-   * Sets the ledger's calendar (the time that decides license validity) when a license key is installed. From
-   * `SCHEDULE_LEVEL` on, a forward jump of the clocks that awaits confirmation stays pending. The key may be months
-   * old, so its date does not show that the clocks are wrong.
+   * Sets the ledger's calendar (the time that decides license validity) when a license key is installed. A forward jump
+   * of the clocks that awaits confirmation stays pending. The key may be months old, so its date does not show that the
+   * clocks are wrong.
    */
   setByLicense(ms: number): void {
     const pending = this.#pending
     this.set(ms)
-    if (this.#core.level >= SCHEDULE_LEVEL) this.#pending = pending
+    this.#pending = pending
   }
 
   /**

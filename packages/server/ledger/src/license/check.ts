@@ -1,5 +1,4 @@
 import { strict as assert } from 'node:assert'
-import { SHARED_LOAN_LEVEL } from '../levels.ts'
 import type { Licenses } from './licenses.ts'
 import type { Pool } from './pool.ts'
 import { unfilledOf } from './rules.ts'
@@ -38,7 +37,7 @@ export function checkLicenses(licenses: Licenses): number {
       assert(grant.taken.size <= grant.units, `lease ${id} hands out what it has`)
   }
   assert.equal(linked + queries, licenses.grants.table.size, 'each grant in use hangs at its seat')
-  for (const loan of licenses.core.level >= SHARED_LOAN_LEVEL ? licenses.borrows.values() : []) {
+  for (const loan of licenses.borrows.values()) {
     const { pool, subject, gone } = loan.seat
     assert(!gone && pool.loans.get(subject.user)?.includes(loan), `loan ${loan.id} has a seat of its user`)
   }

@@ -1,7 +1,6 @@
 import { expect } from '@tranca/messages'
 import type { RequestOf, ResultOf } from '@tranca/protocol'
 import { type Lack, type Owner, type Session, Waiter, type WaiterFields } from '../graph.ts'
-import { BEYOND_TOTAL_LEVEL } from '../levels.ts'
 import {
   IDLE_MS_MAX,
   LINGER_MS_MAX,
@@ -69,8 +68,8 @@ export function lookAtCheckout(
   const products = licenses.catalog.productsOf(asked.feature, product)!
   if (waitMs === 0 || mode === 'query' || !isUsable) return refusal(licenses, asked, products, request)
   const { detail } = explain(licenses, asked, products)
-  const isHopeless = licenses.core.level >= BEYOND_TOTAL_LEVEL && isOutOfReach(licenses, asked)
-  if (!isWaitable(detail.cause) || isHopeless) return refusal(licenses, asked, products, request)
+  if (!isWaitable(detail.cause) || isOutOfReach(licenses, asked))
+    return refusal(licenses, asked, products, request)
   const { queueLengthMax } = licenses.core.limits
   for (const { queue, product } of asked.pools) {
     if (queue.size >= queueLengthMax)
@@ -158,10 +157,9 @@ function wait(
 ): undefined {
   const { core } = licenses
   const { waitMs, priority, owner } = request
-  // Remove the fields that the current feature level ignores, so that the stored row of the waiting request does not
-  // have them. The request then keeps its meaning if the level rises while it waits.
-  const { isRequest: _, hostAddress: __, ...older } = request
-  const operation = { ...older, ...requestFieldsOf(asked.subject) }
+  // Store `isRequest` and `hostAddress` as the request was resolved with them, and not as the client sent them.
+  const { isRequest: _, hostAddress: __, ...rest } = request
+  const operation = { ...rest, ...requestFieldsOf(asked.subject) }
   const waiter = new CheckoutWaiter(licenses, session.owner(owner), asked, operation, {
     order: core.nextOrder(),
     id,

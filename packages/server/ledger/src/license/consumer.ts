@@ -1,7 +1,6 @@
 import { isProductGroup, type Module } from '@tranca/license-key'
 import type { RequestOf } from '@tranca/protocol'
 import type { Session } from '../graph.ts'
-import { FEATURE_LEVEL, REQUEST_LEVEL, SHORTAGE_LEVEL } from '../levels.ts'
 import { withoutBlankEnds } from '../names.ts'
 import { type Refusal, refuse } from '../result.ts'
 import { LicenseRequest } from './asked.ts'
@@ -26,10 +25,9 @@ export function resolveRequest(
   isTimed = session.isKeeper,
 ): LicenseRequest | Refusal {
   const { catalog } = licenses
-  const isStrict = licenses.isStrict
-  const module = isStrict && request.module !== undefined ? catalog.modules.get(request.module) : undefined
-  if (isStrict && request.module !== undefined && module === undefined) {
-    const hasNoKey = licenses.core.level >= SHORTAGE_LEVEL && licenses.validity.refusal() === 'notLicensed'
+  const module = request.module === undefined ? undefined : catalog.modules.get(request.module)
+  if (request.module !== undefined && module === undefined) {
+    const hasNoKey = licenses.validity.refusal() === 'notLicensed'
     const detail = { feature: `module ${request.module}`, module: request.module }
     return refuse(hasNoKey ? 'notLicensed' : 'unknownFeature', detail)
   }
@@ -40,25 +38,25 @@ export function resolveRequest(
     return closed === 'notLicensed' ? refuse(closed, { feature }) : refuse('unknownFeature', { feature })
   }
   const { user, company, host, units, priority, owner, about } = request
-  const isGroupFromKey = isStrict && catalog.hasGroups
+  const isGroupFromKey = catalog.hasGroups
   const group = isGroupFromKey ? groupOf(licenses, module, feature, request.product) : request.group
-  const ofRequest = licenses.core.level >= REQUEST_LEVEL ? requestFieldsOf(request) : undefined
+  const ofRequest = requestFieldsOf(request)
   // Decide whether the request may share a unit that its user has of another product in the same business group. Only a
   // person's request for a feature may do so. A request that names a product gets only that product.
   const mayShare = isGroupFromKey && feature !== '' && ofRequest === undefined
   return new LicenseRequest(session, owner, pools, {
     subject: licenses.subjectOf({ user, group, company, host, ...ofRequest }),
-    callerGroup: isStrict ? withoutBlankEnds(request.group) : request.group,
+    callerGroup: withoutBlankEnds(request.group),
     units,
     priority,
     feature,
-    isStrict,
+    isStrict: true,
     isTimed,
-    isAssignedOnly: isStrict && catalog.features.get(feature)?.assignedOnly === true,
+    isAssignedOnly: catalog.features.get(feature)?.assignedOnly === true,
     isGroupFromKey,
     ...(mayShare && { groupPools: catalog.poolsOfGroup(session.installation, group) }),
     ...(module !== undefined && { module: module.id }),
-    ...(isStrict && about !== undefined && { about }),
+    ...(about !== undefined && { about }),
   })
 }
 
@@ -86,13 +84,12 @@ export function defaultGroupOf(licenses: Licenses, product: number): string {
 }
 
 function groupOf(
-  { catalog, core }: Licenses,
+  { catalog }: Licenses,
   module: Module | undefined,
   feature: string,
   product: number,
 ): string {
   if (feature !== '') return module?.group ?? catalog.features.get(feature)?.group ?? ''
-  if (core.level < FEATURE_LEVEL) return ''
   for (const each of catalog.features.values()) {
     if (isProductGroup(each) && each.products.includes(product)) return each.group ?? ''
   }

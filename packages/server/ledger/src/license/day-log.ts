@@ -1,5 +1,4 @@
 import type { Core } from '../core.ts'
-import { DAILY_USE_LEVEL } from '../levels.ts'
 import { DayRow, type DayValue } from './day-row.ts'
 import { HOUR_MS } from './hours.ts'
 import type { UsageRetention } from './keeping.ts'
@@ -47,8 +46,7 @@ export class DayLog {
    * recorded for this pool.
    */
   open(pool: Pool): DayRow | undefined {
-    if (this.#core.level < DAILY_USE_LEVEL || this.#keeping.usageDays === 0 || !pool.isCounted)
-      return undefined
+    if (this.#keeping.usageDays === 0 || !pool.isCounted) return undefined
     return this.find(pool) ?? this.#begin(pool)
   }
 

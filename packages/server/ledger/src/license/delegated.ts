@@ -1,5 +1,4 @@
 import type { Core } from '../core.ts'
-import { ORDER_LEVEL } from '../levels.ts'
 import type { Row, RowKey } from '../rows.ts'
 import { Deadline } from './deadline.ts'
 import type { DelegatedRow } from './row-shapes.ts'
@@ -66,8 +65,7 @@ export class Delegated implements Row<'G', DelegatedRow> {
   }
 
   get exists(): boolean {
-    if (this.#units.size > 0 || this.#returns > 0 || this.terms !== undefined) return true
-    return this.#notBeforeMs > 0 && this.#core.level >= ORDER_LEVEL
+    return this.#units.size > 0 || this.#returns > 0 || this.terms !== undefined || this.#notBeforeMs > 0
   }
 
   /**
@@ -132,9 +130,7 @@ export class Delegated implements Row<'G', DelegatedRow> {
   giveUpAll(returns: number, calendarMs: number): number {
     if (calendarMs > this.#notBeforeMs) {
       this.#notBeforeMs = calendarMs
-      // Mark the row for storage only from feature level `ORDER_LEVEL` on. Older releases store a new `#notBeforeMs`
-      // only with the row's next change, and all members must have identical rows.
-      if (this.#core.level >= ORDER_LEVEL) this.#core.rows.mark(this)
+      this.#core.rows.mark(this)
     }
     const alive = this.list().filter((one) => this.leftMs(one) > 0)
     this.#end(alive, Math.max(returns, this.#returns))
@@ -159,26 +155,14 @@ export class Delegated implements Row<'G', DelegatedRow> {
     for (const unit of this.#units.values()) {
       if (this.leftMs(unit) > 0) counts.set(unit.product, (counts.get(unit.product) ?? 0) + 1)
     }
-    // From `ORDER_LEVEL` on, update the pools in the order of their product numbers. The order matters, because a pool
-    // that shrinks frees the units that it kept for reuse, and that emits events.
-    const inOrder = this.#core.level < ORDER_LEVEL ? counts : [...counts].sort(([a], [b]) => a - b)
-    for (const [product, count] of inOrder) {
+    // Update the pools in the order of their product numbers. The order matters, because a pool that shrinks frees the
+    // units that it kept for reuse, and that emits events.
+    for (const [product, count] of [...counts].sort(([a], [b]) => a - b)) {
       if (this.#inForce.get(product) !== count) this.#core.rows.mark(this)
       if (count === 0) this.#inForce.delete(product)
       else this.#inForce.set(product, count)
       this.#lend(product, count)
     }
-    this.#arm()
-  }
-
-  /**
-   * Updates the units leased from the central cluster after the feature level has risen. It stores their row again,
-   * because earlier levels did not store every change. It also restarts the timer for the next end of a lease, because
-   * the new level orders simultaneous timers differently.
-   */
-  upgrade(): void {
-    if (this.#core.level < ORDER_LEVEL || !this.exists) return
-    this.#core.rows.mark(this)
     this.#arm()
   }
 
@@ -216,9 +200,8 @@ export class Delegated implements Row<'G', DelegatedRow> {
     this.#deadline = undefined
     if (left.length === 0) return
     // Timers that are due at the same time fire in the sequence of their `order` values. The timer of the license key's
-    // validity has order 0, so from feature level `ORDER_LEVEL` on the timer for leased units has -1 to avoid a tie.
-    const order = this.#core.level < ORDER_LEVEL ? 0 : -1
-    this.#deadline = new Deadline(this.#core.timeMs + Math.min(...left), order, () => {
+    // validity has order 0, so the timer for leased units has -1 to avoid a tie.
+    this.#deadline = new Deadline(this.#core.timeMs + Math.min(...left), -1, () => {
       this.#deadline = undefined
       this.follow()
     })

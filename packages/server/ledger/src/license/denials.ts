@@ -25,8 +25,6 @@ class Denial implements Row {
   }
 }
 
-const ticketLevel = 3
-
 /**
  * The log of the latest refused license check-outs. It keeps at most `denialsMax` records, for as many days as usage
  * records are kept.
@@ -61,19 +59,17 @@ export class DenialLog {
     if (denialsMax === 0 || this.#keeping.usageDays === 0) return undefined
     // Restart the ids of refusals at 1 when their log is empty. A restarted member derives the last id from the stored
     // rows, so it would begin at 1, and all members must assign the same ids.
-    if (this.#ring.size === 0 && this.#core.level >= ticketLevel) {
+    if (this.#ring.size === 0) {
       this.#oldest = 1
       this.#last = 0
     }
     this.#last += 1
-    // Create the refusal's ticket (its look-up code) only from feature level 3 on. Older releases do not store a
-    // ticket, and all members must have identical rows.
-    const ticket = this.#core.level >= ticketLevel ? ticketOf(session, this.#last) : undefined
+    const ticket = ticketOf(session, this.#last)
     const entry = new Denial({
       id: this.#last,
       atMs: this.#core.wallMs,
       ...denial,
-      ...(ticket !== undefined && { ticket }),
+      ticket,
     })
     this.#ring.set(this.#last, entry)
     this.#core.rows.mark(entry)

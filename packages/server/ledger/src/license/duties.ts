@@ -29,7 +29,7 @@ export const licenseValidated: Duty<'license.validated'> = (state, { wallMs, suc
   const refusal = successionRefusal(state, successions)
   if (refusal !== undefined) return refusal
   followSuccessions(state, successions)
-  validity.validated(wallMs, more)
+  validity.validated(more)
   followCalendar(licenses)
   return { ok: true, value: { validity: validity.state } }
 }

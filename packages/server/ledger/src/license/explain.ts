@@ -2,7 +2,6 @@ import { isShortage } from '@tranca/license-key'
 import { expect, expecting } from '@tranca/messages'
 import type { LedgerCause } from '@tranca/protocol'
 import type { DenialView, LicenseHolder, LicenseRule, LicenseTried } from '../contract.ts'
-import { HOMOLOGATION_LEVEL, SHORTAGE_LEVEL, SITE_CHECK_LEVEL } from '../levels.ts'
 import { LICENSE_HOLDERS_SHOWN_MAX } from '../limits.ts'
 import { type Detail, type Refusal, refuse } from '../result.ts'
 import type { LicenseRequest } from './asked.ts'
@@ -14,7 +13,6 @@ import { requestFieldsOf, type Subject } from './rules.ts'
 import type { Seat } from './seat.ts'
 import { noteShortage } from './site-demand.ts'
 import { hasLeaseEnded } from './site-leases.ts'
-import { namespaceField } from './tenants.ts'
 import { noteUnmet } from './unmet-demand.ts'
 import type { PoolVerdict } from './verdict.ts'
 
@@ -118,8 +116,7 @@ export function explain(
         (verdict === 'free' || verdict === 'reused') && pool.queue.isBehind(pool, asked.priority, self)
       tried.push(triedOf(pool, isBehind ? 'exhausted' : verdict))
       if (WAITABLE.includes(tried[tried.length - 1]!.outcome as LedgerCause)) {
-        const isMax = licenses.isStrict && verdict === 'overMax'
-        looked.push({ pool, limited: isMax ? limitedBy(pool, asked) : undefined })
+        looked.push({ pool, limited: verdict === 'overMax' ? limitedBy(pool, asked) : undefined })
       }
     }
     const rank = CAUSES_BY_USEFULNESS.indexOf(tried[tried.length - 1]!.outcome as LedgerCause)
@@ -140,7 +137,6 @@ export function explain(
   const earliest = earliestFreeMs(licenses, asked, cause, pool, looked)
   const isLeaseEnded =
     (cause === 'notDistributed' || cause === 'exhausted') &&
-    licenses.core.level >= SITE_CHECK_LEVEL &&
     tried.some(
       (one) =>
         one.outcome === cause && hasLeaseEnded(licenses, licenses.catalog.pool(one.product, installation)),
@@ -221,10 +217,10 @@ export function deny(
     company: subject.company,
     host: subject.host,
     units,
-    ...(licenses.isStrict && circumstancesOf(detail, self && licenses.core.wallMs - self.sinceMs)),
-    ...(licenses.core.level >= SHORTAGE_LEVEL && restOfRequest(asked)),
+    ...circumstancesOf(detail, self && licenses.core.wallMs - self.sinceMs),
+    ...restOfRequest(asked),
     ...requestFieldsOf(subject),
-    ...(isOwn && namespaceField(licenses.core, session)),
+    ...(isOwn && { namespace: session.namespace }),
   })
   if (self === undefined) noteUnmet(licenses, asked)
   noteShortage(licenses, pool, cause)
@@ -234,7 +230,7 @@ export function deny(
   const { publicUrl } = licenses.users.policy.value
   return refuse(cause, {
     ...detail,
-    ...(installation === 'homologation' && licenses.core.level >= HOMOLOGATION_LEVEL && { installation }),
+    ...(installation === 'homologation' && { installation }),
     ...(ticket !== undefined && { ticket }),
     ...(ticket !== undefined && publicUrl !== '' && { url: `${publicUrl}/t/${ticket}` }),
   } as Detail)

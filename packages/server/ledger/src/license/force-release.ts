@@ -8,7 +8,6 @@ import { CoolDown, keyInNamespace } from './cool-down.ts'
 import type { Grant } from './grant.ts'
 import type { Licenses } from './licenses.ts'
 import type { Pool } from './pool.ts'
-import { namespaceField } from './tenants.ts'
 
 // `license.forceRelease` lets an administrator take a license unit away. All grants that share the unit end, because
 // the unit would not become free otherwise. The consumer is then blocked for a cool-down time, so that its program
@@ -40,7 +39,7 @@ export const licenseForceRelease: SessionCommand<'license.forceRelease', Looked>
       if (session.mayUse(each.owner.session.namespace)) ending.push(each)
     const staysInUse = ending.length < (seat?.grantCount ?? 0)
     if (coolDownMs > 0) {
-      const key = seat?.key ?? coolKeyOf(licenses, grant)
+      const key = seat?.key ?? coolKeyOf(grant)
       const keys = session.rights
         ? ending.map(({ owner }) => keyInNamespace(key, owner.session.namespace))
         : [key]
@@ -54,7 +53,7 @@ export const licenseForceRelease: SessionCommand<'license.forceRelease', Looked>
       by: session.who,
       value,
       reason,
-      ...namespaceField(core, grant.owner.session),
+      namespace: grant.owner.session.namespace,
     })
     return { ok: true, value: { ended: ending.length, ...(staysInUse && { staysInUse }) } }
   },
@@ -77,8 +76,7 @@ function startCoolDown(licenses: Licenses, pool: Pool, key: string, deadlineMs: 
  * Returns the key under which to store the cool-down (temporary block) for a grant that has no consumer key, such as a
  * lease or a query. The next request of the same consumer is looked up under this key.
  */
-function coolKeyOf({ isStrict }: Licenses, { owner, pool, subject, taken }: Grant): string {
-  if (!isStrict) return subject.user
+function coolKeyOf({ owner, pool, subject, taken }: Grant): string {
   const fields = { subject, units: 1, priority: 0, feature: '', isLease: taken !== undefined }
   return new LicenseRequest(owner.session, owner.name, [pool], fields).coolKeyIn(pool)
 }

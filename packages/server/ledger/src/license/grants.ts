@@ -1,7 +1,6 @@
 import type { GrantStatus } from '../contract.ts'
 import type { Core } from '../core.ts'
 import type { Owner } from '../graph.ts'
-import { ACTIVITY_LEVEL, COUNTING_LEVEL, REVOKED_GRANT_LEVEL, SHORTAGE_LEVEL } from '../levels.ts'
 import type { Waiters } from '../wait/waiters.ts'
 import { passOnWork } from './activity.ts'
 import type { LicenseRequest } from './asked.ts'
@@ -191,8 +190,8 @@ export class Grants {
       seat.removeGrant(grant)
       if (reason !== 'undone') this.#seats.noteUse(seat)
       // Check whether another grant or a loan still uses the seat (the consumer's units). If so, the seat can be
-      // reduced to the units that these still need. From feature level `COUNTING_LEVEL` on, a loan needs one unit.
-      const isShared = seat.borrows === 0 ? seat.grantCount > 0 : this.#core.level >= COUNTING_LEVEL
+      // reduced to the units that these still need. A loan needs one unit.
+      const isShared = seat.borrows > 0 || seat.grantCount > 0
       if (isShared && seat.units > 1 && grant.units === seat.units) this.#seats.shrink(seat)
       if (seat.grantCount > 0) status = 'shared'
       else if (kept?.seat === seat && seat.borrows === 0) status = this.#seats.keepAgain(kept)
@@ -214,7 +213,7 @@ export class Grants {
         ? 'license.revoked'
         : 'license.released'
     const units = usedBefore - pool.used
-    const id = kind === 'license.revoked' && core.level >= REVOKED_GRANT_LEVEL ? grant.order : undefined
+    const id = kind === 'license.revoked' ? grant.order : undefined
     core.emitLicense(
       kind,
       session.namespace,
@@ -247,7 +246,7 @@ export class Grants {
    * if there are none. Call it before granting the check-out, so that `undo` can restore these units.
    */
   keptBefore(asked: LicenseRequest): LingeringSnapshot | undefined {
-    if (asked.chosen === undefined || this.#core.level < COUNTING_LEVEL) return undefined
+    if (asked.chosen === undefined) return undefined
     return this.#seats.keptFor(asked, asked.chosen)
   }
 
@@ -274,7 +273,7 @@ export class Grants {
     const { rules, spec } = grant.pool
     // A machine uses its licensed processor cores without sending commands, so it always looks idle. For such a
     // product, only an idle rule that names the product applies.
-    const isCores = spec.nature === 'processing' && this.#core.level >= ACTIVITY_LEVEL
+    const isCores = spec.nature === 'processing'
     const byRule = rules?.idleMs(grant.subject, isCores) ?? 0
     if (byRule === 0 || grant.idleMs === 0) return Math.max(byRule, grant.idleMs)
     return Math.min(byRule, grant.idleMs)
@@ -285,7 +284,6 @@ export class Grants {
     const core = this.#core
     const idleMs = this.idleOf(grant)
     if (idleMs > 0) this.armIdle(grant, core.timeMs + idleMs)
-    if (core.level < SHORTAGE_LEVEL) return
     grant.renewedMs = core.wallMs
     core.rows.mark(grant)
   }
@@ -302,9 +300,9 @@ export class Grants {
   #idleDue(grant: Grant): void {
     const core = this.#core
     const untilMs = this.busyUntilMs(grant)
-    if (core.level >= ACTIVITY_LEVEL && this.idleOf(grant) === 0) {
-      // The grant has no idle timeout any more, so cancel the timer. It was set under an earlier feature level or
-      // license key.
+    if (this.idleOf(grant) === 0) {
+      // The grant has no idle timeout any more, so cancel the timer. It was set under an earlier license key, or stored
+      // by an earlier release.
       this.disarmIdle(grant)
       core.rows.mark(grant)
     } else if (untilMs > core.timeMs) this.armIdle(grant, untilMs)

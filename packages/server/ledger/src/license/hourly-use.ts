@@ -73,9 +73,9 @@ export function hourlyUse(licenses: Licenses, fromMs: number): Map<number, Hourl
 }
 
 /**
- * Returns the units that refused requests asked for, with the key `HOUR PRODUCT USER`. Below feature level 5, usage
- * rows store only which users were refused, so the units come from the log of recent refusals. Repeated attempts count
- * once, but each machine that lacks processor licenses counts separately.
+ * Returns the units that refused requests asked for, with the key `HOUR PRODUCT USER`. Usage rows that earlier releases
+ * wrote have only the users that were refused, so their units come from the log of recent refusals. Repeated attempts
+ * count once, but each machine that lacks processor licenses counts separately.
  */
 function unitsAskedFor(
   { denials, catalog }: Licenses,

@@ -8,19 +8,14 @@ import {
 } from '@tranca/license-key'
 import { keyDuring } from '@tranca/license-key/internal'
 import type { RequestOf } from '@tranca/protocol'
-import { NO_CALLER_GROUP } from '../frozen-texts.ts'
-import { QUANTITIES_LEVEL } from '../levels.ts'
 import type { Duty, OperationResult } from '../operation.ts'
 import { refuse } from '../result.ts'
 import { admitKey } from './admit-key.ts'
 import { followCalendar } from './lend.ts'
 import type { Licenses } from './licenses.ts'
-import { INSTALLATIONS } from './pool.ts'
-import { specOf } from './product-spec.ts'
 import { quantityChanges } from './quantities.ts'
 import { type Changes, laterChanges, replaceCatalog } from './replace-catalog.ts'
 import { followSuccessions, successionRefusal } from './successions.ts'
-import { joinQueues, leaveQueues } from './waiting.ts'
 
 // `key.installed` installs a license key or an emergency key. The leader has verified the whole key file before
 // proposing the command. The ledger decides, in the same way on all members, whether the key is the right one and when
@@ -56,28 +51,19 @@ export const keyInstalled: Duty<'key.installed'> = (state, file) => {
 
 function installLicense(licenses: Licenses, key: LicenseKey, file: KeyFile): Installed {
   const { validity } = licenses
-  // Find a product that counts by `callerGroup`. An older release cannot read such a product and refuses the license
-  // key, so below feature level 3 every member must refuse it.
-  const tooNew = key.products.find(({ consumerKey }) => consumerKey?.includes('callerGroup') === true)
-  if (!licenses.isStrict && tooNew !== undefined) {
-    return refuse('keyDamaged', { field: 'consumerKey', value: String(tooNew.id), expected: NO_CALLER_GROUP })
-  }
   const admitted = admitKey(validity, key)
   if (!admitted.ok) return admitted
-  const { plan } = admitted
-  const period = plan?.periodOf(key)
-  const start = plan &&
-    period &&
-    period.startMs > plan.atMs && { startsOn: period.firstDay, startMs: period.startMs }
-  if (plan && period && period !== plan.period) {
+  const { plan, period } = admitted
+  const start = period.startMs > plan.atMs && { startsOn: period.firstDay, startMs: period.startMs }
+  if (period !== plan.period) {
     const [before, after] = [plan.keyBefore(period), keyDuring(period)]
     const changes = { ...laterChanges(licenses, before, after), ...quantityChanges(before, after) }
     validity.installWaiting(key, file, changes)
     followCalendar(licenses)
     return done(licenses, key, { ...changes, ...start }, file.by, 'waiting')
   }
-  const effective = plan?.effectiveKey() ?? key
-  const quantities = licenses.core.level >= QUANTITIES_LEVEL ? quantityChanges(validity.key, effective) : {}
+  const effective = plan.effectiveKey()
+  const quantities = quantityChanges(validity.key, effective)
   const changes = { ...replaceCatalog(licenses, effective), ...quantities }
   validity.install(key, file, changes, plan)
   followCalendar(licenses)
@@ -94,9 +80,9 @@ function installEmergency(licenses: Licenses, key: EmergencyKey, file: KeyFile):
   const days = validity.recentDays(key.day)
   // The limit on emergency keys counts days, and not keys. A second key for the same day adds no day, so the limit does
   // not apply to it.
-  const isSameDay = licenses.isStrict && days.includes(key.day)
+  const isSameDay = days.includes(key.day)
   // The vendor can allow more emergency days than the default, by signing a larger `number` into the emergency key.
-  const max = licenses.isStrict ? Math.max(EMERGENCY_KEYS_MAX, key.number) : EMERGENCY_KEYS_MAX
+  const max = Math.max(EMERGENCY_KEYS_MAX, key.number)
   if (days.length >= max && !isSameDay) {
     return refuse('emergencyExceeded', { max, months: 3, days })
   }
@@ -114,25 +100,4 @@ function done(
   licenses.core.emitReason('license.key', '', '', 0, by, String(serial), reason)
   licenses.touchAll()
   return { ok: true, value: { kind, serial, ...changes, validity: licenses.validity.state } }
-}
-
-/**
- * Recounts the license units in use and re-evaluates the waiting check-outs, by the rules of the new feature level.
- * Call it when the level has risen.
- */
-export function recountForLevel(licenses: Licenses): void {
-  const waiting = leaveQueues(licenses)
-  licenses.bindSessions()
-  licenses.delegated.upgrade()
-  for (const product of licenses.validity.key?.products ?? []) {
-    for (const installation of INSTALLATIONS) {
-      const pool = licenses.catalog.pool(product.id, installation)
-      if (pool === undefined) continue
-      pool.setSpec(specOf(product, licenses.isStrict))
-      licenses.core.rows.mark(pool)
-    }
-  }
-  licenses.respellGrants()
-  for (const pool of licenses.catalog.poolList) licenses.refit(pool)
-  joinQueues(licenses, waiting)
 }

@@ -1,5 +1,4 @@
 import type { Lack, Owner } from '../graph.ts'
-import { BEYOND_TOTAL_LEVEL } from '../levels.ts'
 import type { LicenseRequest } from './asked.ts'
 import type { Licenses } from './licenses.ts'
 import { ownSeat } from './own-seat.ts'
@@ -37,12 +36,8 @@ function isClosed(pool: Pool, asked: LicenseRequest): boolean {
  * Returns true if the request asks for more units than the pool has in total. It is always false at a site (a cluster
  * that leases units from a central cluster), because a site can lease more.
  */
-export function isTooSmall({ core, validity }: Licenses, pool: Pool, asked: LicenseRequest): boolean {
-  return (
-    asked.unitsOf(pool) > pool.inForce &&
-    core.level >= BEYOND_TOTAL_LEVEL &&
-    validity.key?.delegation === undefined
-  )
+export function isTooSmall({ validity }: Licenses, pool: Pool, asked: LicenseRequest): boolean {
+  return asked.unitsOf(pool) > pool.inForce && validity.key?.delegation === undefined
 }
 
 /** Returns true if none of the request's pools can ever grant it, no matter how many units are returned. */

@@ -1,4 +1,3 @@
-import { ACTIVITY_LEVEL } from '../levels.ts'
 import type { SessionCommand } from '../operation.ts'
 import type { OwnGrant } from './own-grant.ts'
 import { countsOf, ownLease } from './own-lease.ts'
@@ -11,7 +10,7 @@ export const licenseLeaseGive: SessionCommand<'license.leaseGive', OwnGrant> = {
 
   take({ core, licenses }, _session, { holder }, { grant }) {
     if (grant.taken!.delete(holder)) core.rows.mark(grant)
-    if (core.level >= ACTIVITY_LEVEL) licenses.grants.renew(grant)
+    licenses.grants.renew(grant)
     return countsOf(grant)
   },
 }

@@ -1,4 +1,3 @@
-import { ACTIVITY_LEVEL } from '../levels.ts'
 import type { SessionCommand } from '../operation.ts'
 import { refuse } from '../result.ts'
 import type { OwnGrant } from './own-grant.ts'
@@ -22,7 +21,7 @@ export const licenseLeaseTake: SessionCommand<'license.leaseTake', OwnGrant> = {
       taken.add(holder)
       core.rows.mark(grant)
     }
-    if (core.level >= ACTIVITY_LEVEL) licenses.grants.renew(grant)
+    licenses.grants.renew(grant)
     return countsOf(grant)
   },
 }

@@ -1,5 +1,4 @@
 import { expect } from '@tranca/messages'
-import { natures } from '../frozen-texts.ts'
 import { UNITS_MAX } from '../limits.ts'
 import { isOwner, OWNER_EXPECTED } from '../names.ts'
 import type { SessionCommand } from '../operation.ts'
@@ -8,6 +7,7 @@ import { LicenseRequest } from './asked.ts'
 import { isText, isWhole, TEXT_EXPECTED } from './checkout.ts'
 import { deny } from './explain.ts'
 import { roomFor } from './judge.ts'
+import { natures } from './natures.ts'
 import type { Pool } from './pool.ts'
 import { subjectOf } from './rules.ts'
 import { noteServed } from './unmet-demand.ts'
@@ -29,9 +29,8 @@ export const licenseLease: SessionCommand<'license.lease', Looked> = {
     if (!isText(host)) return invalid('host', typeof host, TEXT_EXPECTED)
     const pool = licenses.catalog.pool(product, session.installation)
     const pools = pool === undefined ? [] : [pool]
-    const { isStrict: isLease } = licenses
     const subject = licenses.subjectOf(subjectOf('', host))
-    const fields = { subject, units: 1, priority: 0, feature: '', isLease }
+    const fields = { subject, units: 1, priority: 0, feature: '', isLease: true }
     const asked = new LicenseRequest(session, owner, pools, fields)
     const closed = licenses.validity.refusal()
     if (pool === undefined || closed !== undefined) return deny(licenses, asked, [product])
@@ -44,7 +43,7 @@ export const licenseLease: SessionCommand<'license.lease', Looked> = {
       !pool.listed ||
       !pool.distributed ||
       rules?.exclusion(rules.match(asked.subject)) !== undefined ||
-      (isLease && asked.coolDownEndIn(pool) !== undefined)
+      asked.coolDownEndIn(pool) !== undefined
     const room = isBarred || pool.queue.isBehind(pool, 0, undefined) ? 0 : roomFor(pool, asked)
     const units = max === 0 ? room : Math.min(room, max)
     if (units <= 0) return deny(licenses, asked, [product])

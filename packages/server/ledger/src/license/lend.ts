@@ -27,7 +27,6 @@ function armEnd(licenses: Licenses, entry: Borrow): void {
  */
 export function followCalendar(licenses: Licenses): void {
   licenses.delegated.follow()
-  if (!licenses.isStrict) return
   const { core, validity } = licenses
   const nowMs = validity.nowMs()
   for (const entry of [...licenses.borrows.values()]) {

@@ -2,7 +2,6 @@ import type { Installation } from '../contract.ts'
 import type { Core } from '../core.ts'
 import type { Waiter } from '../graph.ts'
 import type { Hardlocks } from '../hardlock/hardlocks.ts'
-import { COUNTING_LEVEL, SOLE_INSTALLATION_LEVEL } from '../levels.ts'
 import type { Sessions } from '../session/sessions.ts'
 import type { Users } from '../user/users.ts'
 import type { Waiters } from '../wait/waiters.ts'
@@ -94,29 +93,16 @@ export class Licenses {
   }
 
   /**
-   * True from feature level `COUNTING_LEVEL` on, when all members apply the stricter rules for counting licenses. These
-   * rules do not trust the application: for example, the license key decides the business group and the installation
-   * type.
-   */
-  get isStrict(): boolean {
-    return this.core.level >= COUNTING_LEVEL
-  }
-
-  /**
    * Returns the installation type (production, homologation or development) of a session in this namespace. The license
    * key can override `said`, the type that the client requested.
    */
   installationOf(namespace: string, said: Installation): Installation {
-    return this.#soleInstallation ?? (this.isStrict ? this.catalog.installationOf(namespace, said) : said)
-  }
-
-  get #soleInstallation(): Installation | undefined {
-    return this.core.level >= SOLE_INSTALLATION_LEVEL ? this.catalog.soleInstallation : undefined
+    return this.catalog.soleInstallation ?? this.catalog.installationOf(namespace, said)
   }
 
   /**
    * Sets the installation type of each open session to the type that the license key assigns. Call it after the key has
-   * changed or the feature level has risen.
+   * changed.
    */
   bindSessions(): void {
     for (const session of this.sessions.table.values()) {
@@ -132,7 +118,7 @@ export class Licenses {
    * case-sensitive.
    */
   userOf(user: string): string {
-    return this.isStrict ? normalizedUser(user, this.catalog.isCaseSensitive) : user
+    return normalizedUser(user, this.catalog.isCaseSensitive)
   }
 
   /**
@@ -140,7 +126,7 @@ export class Licenses {
    * licenses.
    */
   subjectOf(subject: Subject): Subject {
-    return this.isStrict ? normalizedSubject(subject, this.catalog.isCaseSensitive) : subject
+    return normalizedSubject(subject, this.catalog.isCaseSensitive)
   }
 
   /**
@@ -177,7 +163,7 @@ export class Licenses {
    * these names in the counted units.
    */
   respellGrants(): void {
-    if (this.isStrict) this.grants.respell((subject) => this.subjectOf(subject))
+    this.grants.respell((subject) => this.subjectOf(subject))
   }
 
   /**
@@ -191,7 +177,7 @@ export class Licenses {
     const rules = pool.listed ? this.book.of(pool.product) : []
     // If the license key gives the whole cluster one installation type, such as homologation (test), the pools of the
     // other types get no units from the key. So a test cluster has no production units to use or to lend.
-    if ((this.#soleInstallation ?? pool.installation) !== pool.installation) {
+    if ((this.catalog.soleInstallation ?? pool.installation) !== pool.installation) {
       pool.total = pool.delegated
       pool.distributed = pool.delegated > 0
     }
@@ -202,8 +188,8 @@ export class Licenses {
     pool.overdraft = overdraft
     const counted = pool.listed ? pool.total + overdraft : 0
     pool.inForce = pool.isCounted ? counted : Number.POSITIVE_INFINITY
-    pool.metricMax = pool.total + (this.isStrict ? overdraft : 0)
-    pool.rules = rules.length === 0 ? undefined : new PoolRules(rules, spell, this.core.level)
+    pool.metricMax = pool.total + overdraft
+    pool.rules = rules.length === 0 ? undefined : new PoolRules(rules, spell)
     this.tally.countAgain(pool)
     this.seats.makeRoom(pool, 0)
     pool.ceiling = Math.max(pool.inForce, pool.used)

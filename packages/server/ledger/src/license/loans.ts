@@ -1,5 +1,4 @@
 import type { Core } from '../core.ts'
-import { SHARED_LOAN_LEVEL } from '../levels.ts'
 import type { Waiters } from '../wait/waiters.ts'
 import type { LicenseRequest } from './asked.ts'
 import type { Catalog } from './catalog.ts'
@@ -12,7 +11,7 @@ import type { Seats } from './seats.ts'
 /**
  * Makes all offline loans of one user in one pool share a single seat (the counted units of one consumer). If the user
  * is signed in with a seat that no other user shares, the loans use that seat. If not, the loans have a separate seat,
- * which the user's next sign-in will use too. The class does nothing below feature level `SHARED_LOAN_LEVEL`.
+ * which the user's next sign-in will use too.
  */
 export class Loans {
   readonly #core: Core
@@ -32,7 +31,6 @@ export class Loans {
    * oldest first.
    */
   add(loan: Loan): void {
-    if (this.#core.level < SHARED_LOAN_LEVEL) return
     const { pool, subject } = loan.seat
     pool.loans.set(subject.user, [...(pool.loans.get(subject.user) ?? []), loan])
   }
@@ -46,10 +44,7 @@ export class Loans {
     if (grantCount > 0) this.#wakeWaiters(loan.seat)
   }
 
-  /**
-   * Rebuilds the pool's index of loans by user, because the feature level or the normalization of user names may have
-   * changed.
-   */
+  /** Rebuilds the pool's index of loans by user, because the normalization of user names may have changed. */
   reindex(pool: Pool, all: Iterable<Loan>): void {
     if (pool.borrowed === 0) return
     pool.loans.clear()
@@ -103,14 +98,6 @@ export class Loans {
     else if (signedIn === undefined && pool.spec.nature !== 'named')
       this.#seats.transfer(seat, undefined, offline(seat.subject))
     this.#wakeWaiters(seat)
-  }
-
-  /**
-   * Makes all existing loans share a unit with their user's sign-in. Call it when the feature level has risen, because
-   * loans of earlier levels were counted separately.
-   */
-  settleAll(): void {
-    for (const pool of this.#catalog.poolList) for (const user of pool.loans.keys()) this.settle(pool, user)
   }
 
   /**

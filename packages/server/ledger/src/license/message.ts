@@ -1,7 +1,6 @@
 import type { SessionCommand } from '../operation.ts'
 import { type Found, refuse } from '../result.ts'
 import type { Grant } from './grant.ts'
-import { namespaceField } from './tenants.ts'
 
 // `license.message` sends a text to the user of a license grant. The ledger emits the text as an event. The user's
 // application must watch the events and show the text.
@@ -31,7 +30,7 @@ export const licenseMessage: SessionCommand<'license.message', Looked> = {
         by: session.who,
         value: user,
         reason: text,
-        ...namespaceField(core, owner.session),
+        namespace: owner.session.namespace,
       })
     return { ok: true, value: {} }
   },

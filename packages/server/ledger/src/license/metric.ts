@@ -1,5 +1,4 @@
 import { expect } from '@tranca/messages'
-import { TENANT_LEVEL } from '../levels.ts'
 import { METRIC_MAX, METRIC_SOURCES_MAX } from '../limits.ts'
 import { withoutBlankEnds } from '../names.ts'
 import type { SessionCommand } from '../operation.ts'
@@ -24,7 +23,6 @@ const AHEAD_MS_MAX = 86_400_000
 interface Looked extends Found {
   readonly pool: Pool
   readonly company: string
-  readonly atMs: number
   /** The value of the company's metric after this request. */
   readonly value: number
   readonly sum: number
@@ -35,42 +33,35 @@ export const licenseMetric: SessionCommand<'license.metric', Looked> = {
     if (!isWhole(value, 0, METRIC_MAX))
       return invalid('value', value, expect('range', { min: 0, max: METRIC_MAX }))
     const pool = licenses.catalog.pool(product, session.installation)
-    if (pool === undefined || (licenses.isStrict && !pool.listed))
-      return refuse('unknownProduct', { product })
+    if (pool === undefined || !pool.listed) return refuse('unknownProduct', { product })
     const { nature, metric } = pool.spec
     if (nature !== 'onDemand') return refuse('wrongNature', { product, nature, expected: 'onDemand' })
-    // Ignore the fields `company` and `atMs` below feature level 3, because members with an older release do not read
-    // them.
-    const { company: given = '', atMs = core.wallMs } = licenses.isStrict ? more : {}
+    const { company: given = '', atMs = core.wallMs } = more
     const company = isText(given) ? withoutBlankEnds(given) : given
     const bad = checkSource(licenses, pool, company, atMs)
     if (bad !== undefined) return bad
     const known = pool.metrics.get(company)
     if (known !== undefined && known.atMs > atMs) {
-      return { ok: true, pool, company, atMs: known.atMs, value: known.value, sum: pool.metric }
+      return { ok: true, pool, company, value: known.value, sum: pool.metric }
     }
     const sum = company === '' ? value : sumOf(pool, company) + value
     const limit = pool.metricMax
-    if (sum <= limit || sum <= pool.metric) return { ok: true, pool, company, atMs, value, sum }
+    if (sum <= limit || sum <= pool.metric) return { ok: true, pool, company, value, sum }
     return refuse('metricExceeded', { product, metric, value: pool.metric, wanted: sum, limit })
   },
 
-  take({ licenses, core }, session, request, { pool, company, atMs, value, sum }) {
+  take({ licenses, core }, session, request, { pool, company, value, sum }) {
     const limit = pool.metricMax
     const known = pool.metrics.get(company)
-    const knowsTenants = core.level >= TENANT_LEVEL
-    if (knowsTenants || (licenses.isStrict && (known?.value !== value || known.atMs !== atMs))) {
-      const { who: by, namespace } = session
-      const report = { value: request.value, atMs: request.atMs ?? core.wallMs, by, namespace }
-      // The first report for a single company deletes the combined value for all companies, which is stored under the
-      // empty name.
-      if (company !== '') pool.metrics.delete('')
-      pool.metrics.set(company, knowsTenants ? withReport(known, report) : { value, atMs, by })
-      core.rows.mark(pool)
-    }
+    const { who: by, namespace } = session
+    const report = { value: request.value, atMs: request.atMs ?? core.wallMs, by, namespace }
+    // The first report for a single company deletes the combined value for all companies, which is stored under the
+    // empty name.
+    if (company !== '') pool.metrics.delete('')
+    pool.metrics.set(company, withReport(known, report))
+    core.rows.mark(pool)
     if (sum !== pool.metric) {
       pool.metric = sum
-      core.rows.mark(pool)
       core.emitValue('license.metric', session.namespace, pool.label, session.id, '', String(sum))
       licenses.waiters.touchLine(pool)
       licenses.tally.measure(pool)
@@ -97,8 +88,8 @@ function checkSource({ core }: Licenses, pool: Pool, company: string, atMs: numb
  * Recomputes the pool's metric after a change of the license key: the sum of the companies' reports if the key has the
  * product, and 0 if not. So the reports count again when a later key brings the product back.
  */
-export function followMetric({ isStrict, tally }: Licenses, pool: Pool): void {
-  if (!isStrict || pool.metrics.size === 0) return
+export function followMetric({ tally }: Licenses, pool: Pool): void {
+  if (pool.metrics.size === 0) return
   const metric = pool.listed ? sumOf(pool) : 0
   if (metric === pool.metric) return
   pool.metric = metric

@@ -110,15 +110,15 @@ export class Pool implements Row, WaitQueue {
    */
   metric = 0
   /**
-   * The latest metric report of each company. The key '' holds one combined value for all companies. The map is empty
-   * until the first report at feature level 3 or higher.
+   * The latest metric report of each company. The key '' holds one combined value for all companies. A row that an
+   * earlier release wrote may have a `metric` and no reports.
    */
   readonly metrics = new Map<string, Reported>()
   inUseCount = 0
   waivedCount = 0
   queryCount = 0
   readonly seats = new HashTable<Seat>()
-  /** The offline loans of each user, oldest first. The map is empty below feature level `SHARED_LOAN_LEVEL`. */
+  /** The offline loans of each user, oldest first. */
   readonly loans = new Map<string, readonly Loan[]>()
   firstSeat: Seat | undefined = undefined
   lastSeat: Seat | undefined = undefined

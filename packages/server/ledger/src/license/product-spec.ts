@@ -48,13 +48,8 @@ export interface ProductSpec {
 
 const DAY_MS = 86_400_000
 
-/**
- * Converts a product of the license key into the settings of its pools, with all defaults filled in.
- *
- * @param isStrict true if the feature level allows the field `reassignMs`. Older releases do not store it, and all
- *   members must have identical rows.
- */
-export function specOf(product: Product, isStrict: boolean): ProductSpec {
+/** Converts a product of the license key into the settings of its pools, with all defaults filled in. */
+export function specOf(product: Product): ProductSpec {
   const { id, name, nature, quantity, reuse, limitPerHost = 0, overdraft = 0, metric = '' } = product
   const { reassignDays = 0 } = product
   const { production, development } = distributionOf(product)
@@ -74,7 +69,7 @@ export function specOf(product: Product, isStrict: boolean): ProductSpec {
     development,
     inProduction: production > 0 || isUncounted || nature === 'onDemand',
     inDevelopment: development > 0 || isUncounted,
-    ...(isStrict && reassignDays > 0 && { reassignMs: reassignDays * DAY_MS }),
+    ...(reassignDays > 0 && { reassignMs: reassignDays * DAY_MS }),
   }
 }
 

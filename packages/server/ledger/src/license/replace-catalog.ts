@@ -22,7 +22,7 @@ export function replaceCatalog(licenses: Licenses, key: LicenseKey): Changes {
   const waiting = leaveQueues(licenses)
   const wanted = new Set<number>()
   for (const product of key.products) {
-    const spec = specOf(product, licenses.isStrict)
+    const spec = specOf(product)
     wanted.add(spec.id)
     const before = licenses.catalog.pool(spec.id, 'production')
     if (before?.listed !== true) added.push(spec.id)
@@ -30,7 +30,7 @@ export function replaceCatalog(licenses: Licenses, key: LicenseKey): Changes {
     for (const installation of INSTALLATIONS) {
       const pool = licenses.catalog.openPool(spec, installation)
       pool.listed = true
-      if (licenses.isStrict && pool.spec.nature !== spec.nature) changeNature(licenses, pool, spec)
+      if (pool.spec.nature !== spec.nature) changeNature(licenses, pool, spec)
       else pool.setSpec(spec)
       core.rows.mark(pool)
     }
@@ -42,7 +42,7 @@ export function replaceCatalog(licenses: Licenses, key: LicenseKey): Changes {
     core.rows.mark(pool)
     // Keep the pool of a removed product while it is in use or has metric reports. A later license key may have the
     // product again, and companies report only when their values change.
-    if (pool.isNeeded || (licenses.isStrict && pool.metrics.size > 0)) continue
+    if (pool.isNeeded || pool.metrics.size > 0) continue
     licenses.catalog.pools.delete(pool.id)
     core.rows.remove(pool)
   }

@@ -252,8 +252,8 @@ export const denialShape = numbered(
     owner: text,
     units: count,
     /**
-     * The ticket: the code with which a user can look up this refusal. It is absent in rows of feature levels below 3.
-     * The optional fields after it are also absent at the levels that predate them.
+     * The ticket: the code with which a user can look up this refusal. Rows that earlier releases wrote may lack it,
+     * and the optional fields after it.
      */
     ticket: optional(text),
     waitedMs: optional(ms),

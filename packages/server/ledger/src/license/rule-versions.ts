@@ -1,5 +1,4 @@
 import type { Core } from '../core.ts'
-import { HISTORY_LEVEL } from '../levels.ts'
 import { RULE_VERSIONS_MAX } from '../limits.ts'
 import type { Row, RowKey } from '../rows.ts'
 import type { RuleVersionRow } from './row-shapes.ts'
@@ -40,8 +39,6 @@ export class RuleVersions {
   #rules = 0
 
   record(core: Core, view: RuleVersionRow): void {
-    // Store no version below `HISTORY_LEVEL`, because members with an older release do not write these rows.
-    if (core.level < HISTORY_LEVEL) return
     const version = new RuleVersion(view)
     this.#add(version)
     core.rows.mark(version)

@@ -1,7 +1,6 @@
 import { expect } from '@tranca/messages'
 import type { LicenseRule, RuleKind } from '../contract.ts'
 import type { Core } from '../core.ts'
-import { PATTERN_LEVEL } from '../levels.ts'
 import { NAME_LENGTH_MAX, RULES_MAX, USAGE_DAYS_MAX, WAIT_MS_MAX } from '../limits.ts'
 import { invalid, type Refusal } from '../result.ts'
 import type { Row, RowKey } from '../rows.ts'
@@ -73,7 +72,6 @@ export class PoolRules {
   readonly #byHost = new Map<string, CountedRule[]>()
   readonly #networks: { readonly network: Network; readonly bound: CountedRule }[] = []
   readonly #patterns: { readonly type: Named; readonly parts: string[]; readonly bound: CountedRule }[] = []
-  readonly #isPatternLevel: boolean
   readonly #all: CountedRule[] = []
   readonly bounds: readonly CountedRule[]
   /** True if the pool has an `include` rule. Only consumers that match such a rule may then use the product. */
@@ -86,8 +84,7 @@ export class PoolRules {
    * @param spell normalizes the names in the rules (such as their letter case), so that they match the names in
    *   requests
    */
-  constructor(rules: readonly LicenseRule[], spell: (subject: Subject) => Subject, level: number) {
-    this.#isPatternLevel = level >= PATTERN_LEVEL
+  constructor(rules: readonly LicenseRule[], spell: (subject: Subject) => Subject) {
     this.bounds = rules.map((rule) => ({ rule, used: 0 }))
     this.includes = rules.some(({ kind }) => kind === 'include')
     for (const bound of this.bounds) {
@@ -97,9 +94,8 @@ export class PoolRules {
       else if (type === 'network') this.#networks.push({ network: parseNetwork(value)!, bound })
       else {
         const name = spell({ ...subjectOf(''), [type]: value })[type]
-        if (this.#isPatternLevel && name.includes('*'))
-          this.#patterns.push({ type, parts: name.split('*'), bound })
-        else add(this.#mapOf(type), type === 'host' ? this.#hostOf(name) : name, bound)
+        if (name.includes('*')) this.#patterns.push({ type, parts: name.split('*'), bound })
+        else add(this.#mapOf(type), type === 'host' ? unmapped(name) : name, bound)
       }
     }
   }
@@ -110,7 +106,7 @@ export class PoolRules {
    */
   match(subject: Subject): readonly CountedRule[] {
     const { user, group, company } = subject
-    const host = this.#hostOf(subject.host)
+    const host = unmapped(subject.host)
     const found = this.#found
     found.length = 0
     push(found, this.#byUser.get(user))
@@ -122,7 +118,7 @@ export class PoolRules {
       if (fitsPattern(parts, type === 'host' ? host : subject[type])) found.push(bound)
     }
     if (this.#networks.length > 0) push(found, this.#networksOf(host))
-    if (subject.hostAddress !== undefined) this.#addRulesOf(this.#hostOf(subject.hostAddress))
+    if (subject.hostAddress !== undefined) this.#addRulesOf(unmapped(subject.hostAddress))
     return found
   }
 
@@ -155,7 +151,7 @@ export class PoolRules {
     if (type === 'all') return true
     if (type === 'network' || value.includes('*') || subject.hostAddress !== undefined)
       return this.match(subject).includes(bound)
-    const name = type === 'host' ? this.#hostOf(subject.host) : subject[type]
+    const name = type === 'host' ? unmapped(subject.host) : subject[type]
     return this.#mapOf(type).get(name)?.includes(bound) === true
   }
 
@@ -208,10 +204,6 @@ export class PoolRules {
       if (rule.kind === 'linger' && rule.ms! > found) found = rule.ms!
     }
     return found
-  }
-
-  #hostOf(host: string): string {
-    return this.#isPatternLevel ? unmapped(host) : host
   }
 
   #mapOf(type: Named): Map<string, CountedRule[]> {

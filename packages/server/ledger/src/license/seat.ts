@@ -44,7 +44,7 @@ export class Seat implements Row {
   assigned = false
   /**
    * The identity or client name of the session that assigned the license unit to its named user, for display. Empty if
-   * the unit was never assigned, or was assigned below feature level 3.
+   * the unit was never assigned, or if an earlier release stored it without this field.
    */
   assignedBy = ''
   /**
@@ -82,8 +82,8 @@ export class Seat implements Row {
   accruedMs: number
   account: Account | undefined = undefined
   /**
-   * The feature whose check-out took the units, for usage reports. Empty if the check-out named no feature, or was made
-   * below feature level 4.
+   * The feature whose check-out took the units, for usage reports. Empty if the check-out named no feature, or if an
+   * earlier release stored the seat without this field.
    */
   feature = ''
   featureAccount: Account | undefined = undefined

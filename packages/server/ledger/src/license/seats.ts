@@ -1,5 +1,4 @@
 import type { Core } from '../core.ts'
-import { COUNTING_LEVEL, TENANT_LEVEL } from '../levels.ts'
 import { SEAT_NAMESPACES_MAX } from '../limits.ts'
 import type { LicenseRequest } from './asked.ts'
 import { arm, Deadline, disarm } from './deadline.ts'
@@ -50,9 +49,8 @@ export class Seats {
 
   /** Records that the user of an assigned named-user unit also belongs to this namespace. */
   addNamespace(seat: Seat, namespace: string): void {
-    if (this.#core.level < TENANT_LEVEL) return
-    // A unit that was assigned at an earlier feature level has no list of namespaces yet. Start its list with the
-    // namespaces in which its user is signed in.
+    // A unit that was just assigned, or that an earlier release stored, has no list of namespaces yet. Start its list
+    // with the namespaces in which its user is signed in.
     const known = seat.namespaces ?? namespacesOfSeat(seat)
     if (seat.namespaces?.includes(namespace) || known.length >= SEAT_NAMESPACES_MAX) return
     seat.namespaces = [...new Set([...known, namespace])]
@@ -67,7 +65,7 @@ export class Seats {
       const isOnlyLent = own.borrows > 0 && (own.key === undefined || own.key !== key)
       if (isOnlyLent && !asked.isBorrow) this.#takeOver(own, asked)
       if (own.state === 'lingering' && pool.spec.nature === 'named') this.assign(own, asked.session.who)
-      const isAlone = own.state === 'lingering' && this.#core.level >= COUNTING_LEVEL
+      const isAlone = own.state === 'lingering'
       this.hold(own)
       if (units > own.units) {
         this.makeRoom(pool, units - own.units)
@@ -212,10 +210,8 @@ export class Seats {
     seat.namespaces = undefined
     pool.assigned += 1
     this.#core.rows.mark(seat)
-    if (this.#core.level >= COUNTING_LEVEL) {
-      seat.assignedBy = by
-      seat.sinceMs = this.#core.wallMs
-    }
+    seat.assignedBy = by
+    seat.sinceMs = this.#core.wallMs
     this.#core.emitValue('license.assigned', '', pool.label, 0, '', subject.user)
   }
 
@@ -272,7 +268,7 @@ export class Seats {
     if (ms === 0) return false
     const { pool } = seat
     seat.state = 'lingering'
-    if (this.#core.level >= COUNTING_LEVEL) seat.askedLingerMs = askedMs
+    seat.askedLingerMs = askedMs
     pool.lingering += seat.units
     this.armLinger(seat, this.#core.timeMs + ms)
     this.#core.rows.mark(seat)

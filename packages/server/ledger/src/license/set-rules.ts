@@ -26,9 +26,9 @@ export const licenseRules: SessionCommand<'license.rules'> = {
   take({ licenses, core, history }, session, { rules, version, usageDays }) {
     const { book } = licenses
     // Account for the time that license units have been in use so far, before the retention setting changes. If usage
-    // records were off, that time is discarded, so it is not logged once they are on. If they were on, skip this from
-    // feature level 3 on, because it would write a row for each hour of each unit in use.
-    if (book.usageDays === 0 || !licenses.isStrict) licenses.settleUsage()
+    // records were off, that time is discarded, so it is not logged once they are on. If they were on, skip this,
+    // because it would write a row for each hour of each unit in use.
+    if (book.usageDays === 0) licenses.settleUsage()
     book.replace(core, { version, rules, usageDays: usageDays ?? book.usageDays, by: session.who })
     for (const pool of licenses.catalog.poolList) licenses.refit(pool)
     core.emitValue('license.rules', session.namespace, '', session.id, '', String(version))
@@ -61,7 +61,7 @@ function applyRulesToGrants(licenses: Licenses): number {
     }
   }
   for (const grant of ending) licenses.grants.end(grant, 'excluded')
-  if (licenses.isStrict) for (const pool of licenses.catalog.poolList) licenses.seats.obeyRules(pool)
+  for (const pool of licenses.catalog.poolList) licenses.seats.obeyRules(pool)
   refuseExcluded(licenses)
   return ending.length
 }

@@ -1,5 +1,4 @@
 import type { DenialView } from '../contract.ts'
-import { SITE_CHECK_LEVEL } from '../levels.ts'
 import type { Licenses } from './licenses.ts'
 import type { Pool } from './pool.ts'
 import { subjectIn } from './rules.ts'
@@ -21,16 +20,13 @@ const DENIALS_SEEN_MAX = 2_000
  * program that fetches more units.
  */
 export function noteShortage({ core, validity }: Licenses, pool: Pool | undefined, cause: string): void {
-  if (validity.key?.delegation === undefined || core.level < SITE_CHECK_LEVEL) return
+  if (validity.key?.delegation === undefined) return
   if (pool?.installation === 'production' && SHORTAGE_CAUSES.includes(cause))
     core.emit('site.short', '', pool.label, 0, '')
 }
 
 interface UnmetDemand {
-  /**
-   * The missing units, by the product that the refusal names. In release 0.4.0, the program that fetches units from the
-   * central cluster reads only this list.
-   */
+  /** The missing units, by the product that the refusal names. */
   readonly refused: { product: number; units: number }[]
   /**
    * The missing units, by the set of products that could serve the refused users. The program that fetches units from

@@ -1,4 +1,3 @@
-import { SITE_CHECK_LEVEL } from '../levels.ts'
 import type { SessionCommand } from '../operation.ts'
 import { READY } from '../result.ts'
 import type { DelegatedUnit } from './delegated.ts'
@@ -9,7 +8,7 @@ import { uncoveredLoans } from './loan-end.ts'
 
 export const siteGiveBack: SessionCommand<'site.giveBack'> = {
   look: () => READY,
-  take({ licenses, core, history }, session, { units, all, returns, calendarMs }) {
+  take({ licenses, history }, session, { units, all, returns, calendarMs }) {
     const { catalog, delegated } = licenses
     const freeOf = (product: number) => {
       const pool = catalog.pool(product, 'production')
@@ -17,7 +16,7 @@ export const siteGiveBack: SessionCommand<'site.giveBack'> = {
     }
     const isNeeded = (going: readonly DelegatedUnit[]) => {
       const pool = catalog.pool(going[0]!.product, 'production')
-      if (core.level < SITE_CHECK_LEVEL || pool === undefined || pool.borrowed === 0) return false
+      if (pool === undefined || pool.borrowed === 0) return false
       return uncoveredLoans(licenses, pool, going) > uncoveredLoans(licenses, pool)
     }
     const count = all ? delegated.giveUpAll(returns, calendarMs) : delegated.giveBack(units, freeOf, isNeeded)

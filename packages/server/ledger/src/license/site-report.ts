@@ -1,5 +1,4 @@
 import type { RequestOf } from '@tranca/protocol'
-import { SITE_CHECK_LEVEL } from '../levels.ts'
 import { SITE_CONFLICTS_MAX } from '../limits.ts'
 import type { SessionCommand } from '../operation.ts'
 import { type Found, type Refusal, refuse } from '../result.ts'
@@ -47,7 +46,6 @@ export const siteReport: SessionCommand<'site.report', Known> = {
     for (const one of returned) free(licenses, site, one)
     dropRenewed(licenses, site)
     const value = { shares: sharesOf(licenses, site), numbers: handOver(sequences, site.name, cluster) }
-    if (core.level < SITE_CHECK_LEVEL) return { ok: true, value }
     site.leaseMs = leaseMs
     if (issued === undefined) return { ok: true, value: { ...value, sequences: dividedSequences(sequences) } }
     compareNumbers(sequences, licenses.sites, site, issued)

@@ -136,9 +136,7 @@ export const poolTable: Table<'p', PoolRow> = {
     const { validity, catalog } = licenses
     // Take the settings of each product from the signed license key, and not from the pool's stored row. So an edited
     // row cannot add units.
-    const listed = new Map(
-      validity.key?.products.map((product) => [product.id, specOf(product, licenses.isStrict)]),
-    )
+    const listed = new Map(validity.key?.products.map((product) => [product.id, specOf(product)]))
     for (const { value: row } of rows) {
       const spec = listed.get(row.spec.id)
       const pool = catalog.openPool(spec ?? row.spec, row.installation)

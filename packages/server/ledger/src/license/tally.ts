@@ -74,13 +74,13 @@ export class Tally {
 
   /**
    * Returns the usage record of one feature in the pool of this seat (one consumer's license units). Returns undefined
-   * if the feature is empty, or if the feature level does not record usage by feature.
+   * if the feature is empty.
    *
    * @param feature by default the feature whose check-out took the units. Their time of use is recorded under that
    *   feature.
    */
   featureAccountOf(seat: Seat, feature = seat.feature): Account | undefined {
-    if (this.#usage.countedFeature(feature) === '') return undefined
+    if (feature === '') return undefined
     if (feature !== seat.feature) return this.#usage.featureAccountOf(seat.pool, feature)
     seat.featureAccount ??= this.#usage.featureAccountOf(seat.pool, feature)
     return seat.featureAccount
@@ -91,7 +91,7 @@ export class Tally {
     seat.accruedMs = this.#core.timeMs
     seat.sinceMs = this.#core.wallMs
     seat.account = undefined
-    seat.feature = this.#usage.countedFeature(feature)
+    seat.feature = feature
     seat.featureAccount = undefined
     this.count(seat, seat.units)
   }

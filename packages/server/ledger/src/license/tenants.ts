@@ -1,8 +1,5 @@
 import type { RequestOf } from '@tranca/protocol'
 import type { MayUse } from '../contract.ts'
-import type { Core } from '../core.ts'
-import type { Session } from '../graph.ts'
-import { TENANT_LEVEL } from '../levels.ts'
 import { namespaceOf } from '../names.ts'
 import { isAssignedToSite } from '../sequence/hand-over.ts'
 import type { Sequences } from '../sequence/sequences.ts'
@@ -17,14 +14,6 @@ import type { Site } from './sites.ts'
 interface State {
   readonly licenses: Licenses
   readonly sequences: Sequences
-}
-
-/**
- * Returns the `namespace` field that records to which namespace a stored row belongs. Returns an empty object below
- * `TENANT_LEVEL`.
- */
-export function namespaceField({ level }: Core, { namespace }: Session): { readonly namespace?: string } {
-  return level >= TENANT_LEVEL ? { namespace } : {}
 }
 
 /**

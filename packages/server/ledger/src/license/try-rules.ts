@@ -18,7 +18,7 @@ export const licenseRulesTry: Read<'license.rulesTry'> = ({ licenses }, { rules 
     let own = tried.get(pool)
     if (own === undefined) {
       const about = rules.filter(({ product }) => pool.listed && (product === 0 || product === pool.product))
-      own = new PoolRules(about, (who) => licenses.subjectOf(who), licenses.core.level)
+      own = new PoolRules(about, (who) => licenses.subjectOf(who))
       tried.set(pool, own)
     }
     if (own.exclusion(own.match(subject)) === undefined) continue

@@ -1,5 +1,4 @@
 import { createHash } from 'node:crypto'
-import { DAILY_USE_LEVEL } from '../levels.ts'
 import type { LicenseRequest } from './asked.ts'
 import { judge, unitsOfConsumer } from './judge.ts'
 import type { Licenses } from './licenses.ts'
@@ -78,11 +77,11 @@ export function noteDay(licenses: Licenses, waiting: readonly LicenseWaiter[]): 
  * with one person.
  */
 function poolToEnlarge(
-  { core, validity }: Licenses,
+  { validity }: Licenses,
   asked: LicenseRequest,
   waiter: LicenseWaiter | undefined,
 ): Pool | undefined {
-  if (core.level < DAILY_USE_LEVEL || validity.refusal() !== undefined) return undefined
+  if (validity.refusal() !== undefined) return undefined
   const short = asked.pools.filter((pool) => {
     const verdict = judge(pool, asked)
     const hasRoom = verdict === 'free' || verdict === 'reused'

@@ -1,7 +1,6 @@
 import type { LedgerCause } from '@tranca/protocol'
 import type { Core } from '../core.ts'
 import type { HashTable } from '../hash-table.ts'
-import { FEATURE_LEVEL, WHOLE_REFUSAL_LEVEL } from '../levels.ts'
 import { HOUR_MS } from './hours.ts'
 import { keptFromMs, type UsageRetention } from './keeping.ts'
 import type { PeakMeter } from './peak-meter.ts'
@@ -106,14 +105,6 @@ export class UsageLog {
     return account
   }
 
-  /**
-   * Returns the feature under which usage is recorded. Returns '' if the request has no feature, or if the feature
-   * level is too low to record usage by feature.
-   */
-  countedFeature(feature: string): string {
-    return this.#core.level >= FEATURE_LEVEL ? feature : ''
-  }
-
   /** Returns the record that sums the use of a pool over all users who requested this feature. */
   featureAccountOf(pool: UsedPool, feature: string): Account {
     return this.accountOf(pool, { user: '', company: '', feature })
@@ -154,18 +145,16 @@ export class UsageLog {
 
   denied(pool: UsedPool | undefined, product: number, refused: Refused, cause: LedgerCause): void {
     const { subject, feature, lacked } = refused
-    const isWhole = this.#core.level >= WHOLE_REFUSAL_LEVEL
-    const id = pool?.id ?? (isWhole ? refused.poolId : `${product}/`)
+    const id = pool?.id ?? refused.poolId
     const row = this.#denied(id, product, subject, cause)
-    if (isWhole && row !== undefined && lacked !== undefined) {
+    if (row !== undefined && lacked !== undefined) {
       row.lacked ??= new Map()
       const machine = row.lacked.size < MACHINES_MAX || row.lacked.has(lacked.machine) ? lacked.machine : ''
       row.lacked.set(machine, Math.max(lacked.units, row.lacked.get(machine) ?? 0))
     }
     // Record the refusal a second time, under its feature. This row keeps the user's name, because reports count the
     // refused users.
-    if (this.countedFeature(feature) !== '')
-      this.#denied(id, product, { user: subject.user, company: '', feature }, cause)
+    if (feature !== '') this.#denied(id, product, { user: subject.user, company: '', feature }, cause)
   }
 
   #denied(poolId: string, product: number, consumer: Consumer, cause: LedgerCause): UsageRow | undefined {

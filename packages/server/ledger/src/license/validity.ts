@@ -12,7 +12,6 @@ import type { LedgerCause, ResultOf } from '@tranca/protocol'
 import type { KeyView } from '../contract.ts'
 import type { Core } from '../core.ts'
 import type { Hardlocks } from '../hardlock/hardlocks.ts'
-import { COUNTING_LEVEL, FEATURE_LEVEL, SCHEDULE_LEVEL, UNDISTRIBUTED_LEVEL } from '../levels.ts'
 import type { Row, RowKey } from '../rows.ts'
 import { Calendar } from './calendar.ts'
 import { Deadline } from './deadline.ts'
@@ -121,14 +120,6 @@ export class Validity implements Row {
   }
 
   /**
-   * True if the feature level lets an installed license key wait for its first day. If false, the last installed key is
-   * in force at once.
-   */
-  get hasSchedule(): boolean {
-    return this.#core.level >= SCHEDULE_LEVEL
-  }
-
-  /**
    * The future periods of the license. A new period begins when a waiting license key comes into force, or when
    * temporary extra units begin or end.
    */
@@ -141,7 +132,7 @@ export class Validity implements Row {
    * installations cannot be compared.
    */
   licenseKeys(installationId: string | undefined): readonly LicenseKey[] {
-    const keys = this.hasSchedule ? this.keys.map(({ license }) => license) : [this.key]
+    const keys = this.keys.map(({ license }) => license)
     const own = keys.filter((key) => key !== undefined).filter((key) => key.installationId === installationId)
     return [...new Map(own.map((key) => [key.serial, key])).values()]
   }
@@ -181,8 +172,7 @@ export class Validity implements Row {
    * consumer that already has a unit may share it with further check-outs.
    */
   get allowsSharing(): boolean {
-    const isKnown = this.#core.level >= COUNTING_LEVEL
-    return isKnown && this.#lacksHardlock && this.#refusalOfKey() === undefined
+    return this.#lacksHardlock && this.#refusalOfKey() === undefined
   }
 
   /**
@@ -217,7 +207,7 @@ export class Validity implements Row {
   tell(wallMs: number): boolean {
     const isBelieved = this.#calendar.tell(wallMs, this.key !== undefined)
     this.#core.rows.mark(this)
-    if (isBelieved || this.hasSchedule) this.refresh()
+    this.refresh()
     return isBelieved
   }
 
@@ -225,32 +215,24 @@ export class Validity implements Row {
    * Records a successful online validation of the license key. The time that the vendor signed in its response can
    * correct the calendar.
    */
-  validated(
-    wallMs: number,
-    {
-      signedMs,
-      sentDay,
-      usageTerms,
-      undistributed,
-    }: { readonly signedMs?: number; readonly sentDay?: number } & Pick<
-      ResultOf<'license.validity'>,
-      'usageTerms' | 'undistributed'
-    >,
-  ): void {
-    if (this.#core.level < COUNTING_LEVEL) {
-      this.tell(wallMs)
-      this.#validatedMs = Math.max(this.#validatedMs, Math.min(wallMs, this.nowMs()))
-    } else {
-      if (signedMs !== undefined) this.#calendar.set(this.#calendar.afterSigned(signedMs))
-      this.#validatedMs = this.nowMs()
-      this.#onlineMs = this.nowMs()
-      this.#failure = undefined
-      if (sentDay !== undefined) this.#sentDay = sentDay
-      if (usageTerms !== undefined && this.#core.level >= FEATURE_LEVEL) this.#usageTerms = usageTerms
-      if (undistributed !== undefined && this.#core.level >= UNDISTRIBUTED_LEVEL) {
-        const products = undistributed.map(({ product, name, units }) => ({ product, name, units }))
-        this.#undistributed = products.length > 0 ? { serial: this.key?.serial ?? 0, products } : undefined
-      }
+  validated({
+    signedMs,
+    sentDay,
+    usageTerms,
+    undistributed,
+  }: { readonly signedMs?: number; readonly sentDay?: number } & Pick<
+    ResultOf<'license.validity'>,
+    'usageTerms' | 'undistributed'
+  >): void {
+    if (signedMs !== undefined) this.#calendar.set(this.#calendar.afterSigned(signedMs))
+    this.#validatedMs = this.nowMs()
+    this.#onlineMs = this.nowMs()
+    this.#failure = undefined
+    if (sentDay !== undefined) this.#sentDay = sentDay
+    if (usageTerms !== undefined) this.#usageTerms = usageTerms
+    if (undistributed !== undefined) {
+      const products = undistributed.map(({ product, name, units }) => ({ product, name, units }))
+      this.#undistributed = products.length > 0 ? { serial: this.key?.serial ?? 0, products } : undefined
     }
     this.#core.rows.mark(this)
     this.refresh()
@@ -273,7 +255,6 @@ export class Validity implements Row {
 
   /** Returns the time that the ledger's calendar would have if this license key were installed now. */
   nowWith(license: LicenseKey): number {
-    if (this.#core.level < COUNTING_LEVEL) return this.nowMs()
     // A license key that is older than an installed one never adjusts the calendar. An old key, together with a clock
     // that was set back, could otherwise move the calendar into the past.
     const isOlder = this.licenseKeys(license.installationId).some(({ serial }) => serial > license.serial)
@@ -309,10 +290,9 @@ export class Validity implements Row {
 
   #changeKey(key: LicenseKey): void {
     // Check whether the new license key requires a hardlock (USB or TPM key) and the previous one did not. The leader
-    // then gets a short time to prove that it has the device. Feature levels without such proofs skip that, because
-    // older releases do not store this time.
+    // then gets a short time to prove that it has the device.
     const isNew = key.hardlock !== undefined && this.key?.hardlock === undefined
-    if (isNew && this.#hardlocks.needsProofs) this.#hardlocks.excuse()
+    if (isNew) this.#hardlocks.excuse()
     this.#hardlocks.dropEscrows()
     this.key = key
   }
@@ -342,7 +322,7 @@ export class Validity implements Row {
     const core = this.#core
     if (!this.exists) this.tell(core.wallMs)
     const isLicense = body.kind === 'license'
-    if (isLicense && core.level >= COUNTING_LEVEL) {
+    if (isLicense) {
       this.#calendar.setByLicense(this.nowWith(body))
       this.#validatedMs = Math.min(this.#validatedMs, this.nowMs())
     }
@@ -359,7 +339,7 @@ export class Validity implements Row {
     const record = new KeyRecord(core.nextOrder(), view, file, body)
     this.keys.push(record)
     core.rows.mark(record)
-    if (isLicense && core.level >= COUNTING_LEVEL) this.#dropReplacedBodies(body)
+    if (isLicense) this.#dropReplacedBodies(body)
     while (this.keys.length > KEYS_MAX) {
       const oldest = this.keys.findIndex((key) => !this.#mustKeep(key))
       core.rows.remove(this.keys.splice(oldest, 1)[0]!)
@@ -372,7 +352,7 @@ export class Validity implements Row {
    * comes into force. So if the calendar ran ahead and is corrected, the earlier key is still there.
    */
   #dropReplacedBodies(newest: LicenseKey): void {
-    const keys = this.hasSchedule ? this.licenseKeys(newest.installationId) : [newest]
+    const keys = this.licenseKeys(newest.installationId)
     const kept = keys.filter((key) => replacedMsOf(key, keys) > Math.max(this.nowMs(), startMsOf(key)))
     for (const record of this.keys) {
       if (record.license === undefined || kept.includes(record.license)) continue
@@ -386,7 +366,7 @@ export class Validity implements Row {
    * an emergency key of the last three months, which counts toward the limit on emergency days.
    */
   #mustKeep(record: KeyRecord): boolean {
-    if (this.hasSchedule && record.license !== undefined) return true
+    if (record.license !== undefined) return true
     if (record.view.kind === 'license') return record.view.serial === this.key?.serial
     return this.recentDays(dayOf(this.nowMs(), 0)).includes(record.view.validFrom)
   }
@@ -397,7 +377,7 @@ export class Validity implements Row {
     const days = this.keys
       .filter(({ view }) => view.kind === 'emergency' && view.validFrom <= day && view.validFrom > before)
       .map(({ view }) => view.validFrom)
-    return this.#core.level >= COUNTING_LEVEL ? [...new Set(days)] : days
+    return [...new Set(days)]
   }
 
   /**
@@ -425,7 +405,7 @@ export class Validity implements Row {
     const was = this.#state
     const wasReason = this.#reason
     const couldNot = this.refusal() !== undefined
-    if (this.hasSchedule) this.#followSchedule()
+    this.#followSchedule()
     const nextMs = this.#updateState()
     if (this.#deadline !== undefined) core.timers.clear(this.#deadline)
     this.#deadline = undefined
@@ -470,7 +450,7 @@ export class Validity implements Row {
       const day = validityAt(emergency, now)
       // An emergency key does not enable a license key that has failed its integrity check, because the quantities in
       // that license key may be forged.
-      const isDoubtful = this.#core.level >= COUNTING_LEVEL && this.#restriction !== ''
+      const isDoubtful = this.#restriction !== ''
       const isUseless = this.#state === 'valid' || this.#state === 'contingency' || isDoubtful
       if (!isUseless && day.state === 'valid') this.#setState('emergency', emergency.day, day.endMs)
       moments.push(day.startMs, day.endMs)

@@ -20,8 +20,8 @@ export function leaveQueues(licenses: Licenses): readonly CheckoutWaiter[] {
 export function joinQueues(licenses: Licenses, waiting: readonly CheckoutWaiter[]): void {
   for (const waiter of waiting) {
     const unknown = waiter.lookAgain()
-    if (unknown !== undefined && licenses.isStrict) licenses.waiters.refuse(waiter, unknown)
-    else if (isHopeless(licenses, waiter)) refuse(licenses, waiter)
+    if (unknown !== undefined) licenses.waiters.refuse(waiter, unknown)
+    else if (isOutOfReach(licenses, waiter.asked)) refuse(licenses, waiter)
     else {
       waiter.join()
       // Re-evaluate the waiting request directly. The new license key may put it in a business group in which its user
@@ -33,8 +33,8 @@ export function joinQueues(licenses: Licenses, waiting: readonly CheckoutWaiter[
 
 /** Refuses the waiting check-outs that no pool can ever grant. Call it after the license rules have changed. */
 export function refuseExcluded(licenses: Licenses): void {
-  if (!licenses.isStrict) return
-  for (const waiter of waitingFor(licenses)) if (isHopeless(licenses, waiter)) refuse(licenses, waiter)
+  for (const waiter of waitingFor(licenses))
+    if (isOutOfReach(licenses, waiter.asked)) refuse(licenses, waiter)
 }
 
 /** Returns all waiting license check-outs, in order of arrival. */
@@ -43,10 +43,6 @@ export function waitingFor(licenses: Licenses): readonly CheckoutWaiter[] {
   for (const { queue } of licenses.catalog.poolList)
     for (const { caller } of queue.places()) waiting.add(caller)
   return [...waiting].filter((waiter) => waiter instanceof CheckoutWaiter).sort((a, b) => a.order - b.order)
-}
-
-function isHopeless(licenses: Licenses, { asked }: CheckoutWaiter): boolean {
-  return licenses.isStrict ? isOutOfReach(licenses, asked) : asked.pools.length === 0
 }
 
 function refuse(licenses: Licenses, waiter: CheckoutWaiter): void {

@@ -3,14 +3,6 @@ import type { RequestOf } from '@tranca/protocol'
 import { CHARACTER_BYTES, rowBytes } from '../capacity/namespace.ts'
 import { checkNames } from '../capacity/room.ts'
 import { type Owner, type Session, Waiter, type WaiterFields } from '../graph.ts'
-import {
-  CAPACITY_LEVEL,
-  INSIDE_LEVEL,
-  LOCK_LINES_LEVEL,
-  OVERDUE_LEVEL,
-  SCOPED_LEVEL,
-  TASK_LEVEL,
-} from '../levels.ts'
 import { WAIT_MS_MAX } from '../limits.ts'
 import { isName, isOwner, NAME_EXPECTED, nameKey, nameOf, OWNER_EXPECTED } from '../names.ts'
 import type { OperationResult, SessionCommand } from '../operation.ts'
@@ -112,10 +104,7 @@ export const lockAcquire: SessionCommand<'lock.acquire', Looked> = {
     }
     // Check the limits on names and memory, unless the owner already holds every requested lock and so needs no more
     // memory.
-    const full =
-      isReentrance && locks.core.level >= CAPACITY_LEVEL
-        ? undefined
-        : checkNames(locks.core, table, namespace, 'locks', wanted.length)
+    const full = isReentrance ? undefined : checkNames(locks.core, table, namespace, 'locks', wanted.length)
     if (full !== undefined) return full
     return {
       ok: true,
@@ -147,7 +136,7 @@ function grant(
   token: number,
 ): OperationResult<'lock.acquire'> {
   const owner = session.owner(request.owner)
-  const belonging = belongingOf(locks, request)
+  const belonging = belongingOf(request)
   if (request.locks.length === 1) {
     const count = locks.hold(locks.open(found[0]!), owner, wanted[0]!.mode === 'exclusive', token, belonging)
     return { ok: true, value: { token, counts: count === 1 ? SINGLE_GRANT_COUNTS : [count] } }
@@ -158,10 +147,9 @@ function grant(
   return { ok: true, value: { token, counts: countsOfLines(counts, places) } }
 }
 
-function belongingOf({ core }: Locks, { ofTask, scoped }: RequestOf<'lock.acquire'>): Belonging {
-  if (ofTask !== true) return scoped === true && core.level >= INSIDE_LEVEL ? 'scopes' : 'owner'
-  if (core.level < TASK_LEVEL) return 'owner'
-  return scoped === true && core.level >= SCOPED_LEVEL ? 'scope' : 'task'
+function belongingOf({ ofTask, scoped }: RequestOf<'lock.acquire'>): Belonging {
+  if (ofTask !== true) return scoped === true ? 'scopes' : 'owner'
+  return scoped === true ? 'scope' : 'task'
 }
 
 /**
@@ -205,9 +193,8 @@ function wait(
 ): undefined {
   const { core } = locks
   const { waitMs } = request
-  const knowsTasks = core.level >= TASK_LEVEL
   const owner = session.owner(request.owner)
-  const getsOverdue = waitMs < 0 && core.level >= OVERDUE_LEVEL && mayHoldUnlistedLock(owner, request.within)
+  const getsOverdue = waitMs < 0 && mayHoldUnlistedLock(owner, request.within)
   const timerMs = getsOverdue ? OVERDUE_MS : waitMs
   const fields = {
     order: core.nextOrder(),
@@ -216,10 +203,11 @@ function wait(
     priority: request.priority,
     deadlineMs: timerMs < 0 ? Number.POSITIVE_INFINITY : core.timeMs + timerMs,
     sinceMs: core.wallMs,
-    within: knowsTasks ? request.within : undefined,
-    ...(core.level >= INSIDE_LEVEL && { inside: request.inside, unsure: request.unsure }),
+    within: request.within,
+    inside: request.inside,
+    unsure: request.unsure,
   }
-  const waiter = new LockWaiter(locks, owner, fields, { belonging: belongingOf(locks, request), places })
+  const waiter = new LockWaiter(locks, owner, fields, { belonging: belongingOf(request), places })
   waiter.addClaims(wanted)
   planCheck(waiter, core.timeMs)
   core.emit('lock.queued', session.namespace, wanted[0]!.name, session.id, request.owner)
@@ -318,10 +306,6 @@ function check(
     if (!isName(name)) return invalid('locks.name', name, NAME_EXPECTED)
     if (mode !== 'exclusive' && mode !== 'shared')
       return invalid('locks.mode', mode, expect('either', { one: 'exclusive', other: 'shared' }))
-    if (locks.core.level >= LOCK_LINES_LEVEL) continue
-    for (let before = 0; before < at; before += 1) {
-      if (wanted[before]!.name === name) return invalid('locks.name', name, expect('distinctNames'))
-    }
   }
   return undefined
 }

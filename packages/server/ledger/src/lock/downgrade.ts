@@ -1,5 +1,4 @@
 import type { RequestOf } from '@tranca/protocol'
-import { OVERLAP_LEVEL } from '../levels.ts'
 import type { SessionCommand } from '../operation.ts'
 import type { LockHold } from './lock.ts'
 import { type OwnHolds, ownHolds } from './own-holds.ts'
@@ -16,7 +15,7 @@ export const lockDowngrade: SessionCommand<'lock.downgrade', OwnHolds> = {
     let downgraded = 0
     for (const hold of new Set(holds)) {
       if (!hold.exclusive) continue
-      hold.sharedCount = core.level < OVERLAP_LEVEL ? hold.count : sharedCountAfter(hold, request)
+      hold.sharedCount = sharedCountAfter(hold, request)
       core.rows.mark(hold.resource)
       if (hold.sharedCount < hold.count) continue
       locks.share(hold)

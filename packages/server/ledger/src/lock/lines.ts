@@ -1,8 +1,6 @@
 import { expect } from '@tranca/messages'
 import type { LockMode } from '../contract.ts'
 import type { Core } from '../core.ts'
-import { LOCK_LINES_LEVEL } from '../levels.ts'
-import { FEW_LOCKS_MAX } from '../limits.ts'
 import { invalid, type Refusal } from '../result.ts'
 
 // One item (a "line") in the list of locks of a request, like a line of an invoice. A name that is repeated in the list
@@ -43,8 +41,7 @@ export function countsOfLines(counts: readonly number[], places: Merged['places'
   return places === undefined ? counts : places.map((place) => counts[place]!)
 }
 
-export function checkLineCount({ level, limits }: Core, field: string, count: number): Refusal | undefined {
-  const { locksPerRequestMax } = limits
-  const max = level < LOCK_LINES_LEVEL ? Math.min(locksPerRequestMax, FEW_LOCKS_MAX) : locksPerRequestMax
+export function checkLineCount({ limits }: Core, field: string, count: number): Refusal | undefined {
+  const max = limits.locksPerRequestMax
   return count < 1 || count > max ? invalid(field, count, expect('names', { min: 1, max })) : undefined
 }

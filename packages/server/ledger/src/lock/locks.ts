@@ -2,7 +2,6 @@ import { rowBytes } from '../capacity/namespace.ts'
 import { NamespaceTable } from '../capacity/namespace-table.ts'
 import type { Core } from '../core.ts'
 import type { Owner } from '../graph.ts'
-import { OVERLAP_LEVEL } from '../levels.ts'
 import { nameOf } from '../names.ts'
 import type { Waiters } from '../wait/waiters.ts'
 import { Lock, LockDelay, LockHold } from './lock.ts'
@@ -61,8 +60,7 @@ export class Locks {
         hold.isScoped = false
         this.waiters.suspect(owner)
       }
-      if (core.level < OVERLAP_LEVEL) hold.firstToken = token
-      else if (hold.exclusive && !exclusive) hold.sharedCount += 1
+      if (hold.exclusive && !exclusive) hold.sharedCount += 1
       else if (exclusive && !hold.exclusive) {
         hold.sharedCount = hold.count
         hold.upgradeToken = token

@@ -1,7 +1,6 @@
 import { expect } from '@tranca/messages'
 import type { RequestOf } from '@tranca/protocol'
 import type { Session } from '../graph.ts'
-import { LOCK_LINES_LEVEL, OVERLAP_LEVEL } from '../levels.ts'
 import { isName, NAME_EXPECTED, nameKey } from '../names.ts'
 import { type Found, invalid, type Refusal, refuse } from '../result.ts'
 import { refusalHolders } from '../shown.ts'
@@ -45,7 +44,7 @@ export function ownHolds(locks: Locks, session: Session, request: Request): OwnH
  * `bundle` operation always returns a new token, which is not stored in a lock that the owner already held.
  */
 function isOfHold({ core }: Locks, hold: LockHold, token: number): boolean {
-  return core.level >= OVERLAP_LEVEL && token >= hold.firstToken && token <= core.token
+  return token >= hold.firstToken && token <= core.token
 }
 
 function check(locks: Locks, { names, token }: Request): Refusal | undefined {
@@ -53,13 +52,6 @@ function check(locks: Locks, { names, token }: Request): Refusal | undefined {
   if (badCount !== undefined) return badCount
   if (token !== undefined && !Number.isSafeInteger(token))
     return invalid('token', token, expect('wholeNumber'))
-  for (let at = 0; at < names.length; at += 1) {
-    const name = names[at]!
-    if (!isName(name)) return invalid('names', name, NAME_EXPECTED)
-    if (locks.core.level >= LOCK_LINES_LEVEL) continue
-    for (let before = 0; before < at; before += 1) {
-      if (names[before] === name) return invalid('names', name, expect('distinctNames'))
-    }
-  }
+  for (const name of names) if (!isName(name)) return invalid('names', name, NAME_EXPECTED)
   return undefined
 }

@@ -1,6 +1,5 @@
 import type { Core } from '../core.ts'
 import type { Owner, Waiter } from '../graph.ts'
-import { PASSING_LEVEL } from '../levels.ts'
 import type { Lock } from './lock.ts'
 
 /**
@@ -20,10 +19,10 @@ export class Passing {
   #stepsLeft: number
 
   /** @param within the fencing tokens of the locks that the requesting task holds */
-  constructor({ level, limits }: Core, owner: Owner, within: readonly number[] = []) {
+  constructor({ limits }: Core, owner: Owner, within: readonly number[] = []) {
     this.#owner = owner
     this.#within = within
-    this.#stepsLeft = level < PASSING_LEVEL ? 0 : limits.deadlockStepsMax
+    this.#stepsLeft = limits.deadlockStepsMax
   }
 
   allows(lock: Lock): boolean {

@@ -1,5 +1,4 @@
 import { expect } from '@tranca/messages'
-import { KNOWS_REMOVED_LEVEL } from '../levels.ts'
 import { isName, NAME_EXPECTED } from '../names.ts'
 import type { Duty } from '../operation.ts'
 import { DONE, invalid } from '../result.ts'
@@ -9,11 +8,11 @@ import { DONE, invalid } from '../result.ts'
  * removed member, because a leader may propose an address change before the removal is applied. If the member were
  * added again, it would be in the list but not in the Raft configuration, and could never be removed.
  */
-export const memberSet: Duty<'member.set'> = ({ core, members }, request) => {
+export const memberSet: Duty<'member.set'> = ({ members }, request) => {
   const { id, name, by = '' } = request
   if (!Number.isSafeInteger(id) || id < 1) return invalid('id', id, expect('positive'))
   if (!isName(name)) return invalid('name', name, NAME_EXPECTED)
-  if (core.level >= KNOWS_REMOVED_LEVEL && members.removed(id) !== undefined) return DONE
+  if (members.removed(id) !== undefined) return DONE
   members.set(request, by)
   return DONE
 }

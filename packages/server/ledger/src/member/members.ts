@@ -82,8 +82,7 @@ export class Member implements Row {
       run,
       lastIndex,
       promoted,
-      // Write these fields only when they are set. Members of the previous version do not write them, and all members
-      // must have equal rows.
+      // Write these fields only when they are set.
       ...(leadAtMs > 0 && { leadAtMs, leadBy }),
       ...(generation > 0 && { generation }),
       ...(place !== undefined && { place }),

@@ -58,7 +58,7 @@ export function* notesOn(licenses: Licenses, holders: Holders, change: LicenseCh
  * license key. If the key has none, the applications name the groups, and only those in use are known.
  */
 function* groupNotes(licenses: Licenses, { grants, waiters }: Holders): Steps<Note[]> {
-  const { catalog, book, core } = licenses
+  const { catalog, book } = licenses
   const unmatched = new Set<LicenseRule>(book.rules.filter(({ subject }) => subject.type === 'group'))
   if (unmatched.size === 0) return []
   const known = new Set<string>()
@@ -72,7 +72,7 @@ function* groupNotes(licenses: Licenses, { grants, waiters }: Holders): Steps<No
       yield
     }
   }
-  const rules = new PoolRules([...unmatched], (subject) => licenses.subjectOf(subject), core.level)
+  const rules = new PoolRules([...unmatched], (subject) => licenses.subjectOf(subject))
   for (const group of known) {
     for (const { rule } of rules.match(licenses.subjectOf({ ...subjectOf(''), group })))
       unmatched.delete(rule)

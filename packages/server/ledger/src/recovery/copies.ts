@@ -28,8 +28,8 @@ export interface OtherHistory {
   readonly index: number
   readonly wallMs: number
   /**
-   * The latest interruptions (times without service) of the cluster that signed the mark, the oldest first. Empty below
-   * feature level 7.
+   * The latest interruptions (times without service) of the cluster that signed the mark, the oldest first. Empty in
+   * marks that earlier releases signed.
    */
   readonly interruptions: readonly Interruption[]
 }

@@ -1,13 +1,12 @@
 import { blocksNewCounters, type Core, type Loss } from '../core.ts'
 import { resetSurveys } from '../database/survey.ts'
-import { gapReasons } from '../frozen-texts.ts'
 import type { WorkOf } from '../job/jobs.ts'
 import type { Step } from '../job/step.ts'
-import { CAPACITY_LEVEL } from '../levels.ts'
 import { byCodeUnits, nameKey, namespaceOf } from '../names.ts'
 import type { Duty } from '../operation.ts'
 import { DONE } from '../result.ts'
 import type { Doubt } from '../sequence/doubts.ts'
+import { gapReasons } from '../sequence/gap-reasons.ts'
 import { lostReason } from '../sequence/jump.ts'
 import type { Counter } from '../sequence/sequence.ts'
 import type { Sequences } from '../sequence/sequences.ts'
@@ -38,18 +37,11 @@ export function holdNumbers(state: State, { index, wallMs, by, setBack }: Omit<L
   const { sequences, core } = state
   core.loss = { index, wallMs, by, accepted: [], ...(setBack && { setBack }) }
   resetSurveys(sequences, sequences.databases.all())
-  if (core.level >= CAPACITY_LEVEL) {
-    const work: WorkOf<'hold'> = { kind: 'hold', namespace: '', after: '', marked: '', index, by }
-    // If other jobs are queued, queue the whole work of holding (stopping) the counters behind them, because an earlier
-    // job may still free numbers or release counters.
-    const rest = core.jobs.queue.length > 0 ? work : holdStep(state, work)
-    if (rest !== undefined) core.jobs.add(rest)
-    return
-  }
-  const counters = [...sequences.counters.values()].sort((a, b) => a.linkOrder - b.linkOrder)
-  for (const counter of counters) endReservations(state, counter)
-  markRestored(core, sequences.doubts.all())
-  for (const counter of counters) holdSince(sequences, counter, index, by)
+  const work: WorkOf<'hold'> = { kind: 'hold', namespace: '', after: '', marked: '', index, by }
+  // If other jobs are queued, queue the whole work of holding (stopping) the counters behind them, because an earlier
+  // job may still free numbers or release counters.
+  const rest = core.jobs.queue.length > 0 ? work : holdStep(state, work)
+  if (rest !== undefined) core.jobs.add(rest)
 }
 
 export const holdStep: Step<'hold'> = (state, work) => {
@@ -100,9 +92,8 @@ function markRestored(core: Core, doubts: Iterable<Doubt>): void {
  */
 function endReservations({ sequences }: State, counter: Counter): void {
   if (counter.reserved.size === 0) return
-  const reservations = [...counter.reserved.values()]
   // Sort the reservations, because the iteration order of `counter.reserved` differs among members.
-  if (sequences.core.level >= CAPACITY_LEVEL) reservations.sort((a, b) => a.order - b.order)
+  const reservations = [...counter.reserved.values()].sort((a, b) => a.order - b.order)
   for (const reservation of reservations) {
     const { binding, failures, owner, value } = reservation
     if (binding !== undefined) {

@@ -1,6 +1,5 @@
 import type { Core, Interruption, Service } from '../core.ts'
 import type { Session } from '../graph.ts'
-import { INTERRUPTION_LEVEL } from '../levels.ts'
 import type { Duty } from '../operation.ts'
 import { DONE } from '../result.ts'
 
@@ -21,13 +20,11 @@ const INTERRUPTIONS_MAX = 100
 const TIME_MS_MAX = 2 ** 48 - 1
 
 /**
- * Begins the record of the cluster's interruptions. Its first item is an interruption of zero length, so that the
+ * Returns a new record of the cluster's interruptions. Its first item is an interruption of zero length, so that the
  * cluster and all its later copies have one item in common.
  */
-export function beginServiceRecord(core: Core): void {
-  const { lineage, level, wallMs } = core
-  if (level < INTERRUPTION_LEVEL || lineage === undefined || lineage.service !== undefined) return
-  core.lineage = { ...lineage, service: { interruptions: [interruptionOf(wallMs, wallMs)], copies: [] } }
+export function newServiceRecord(wallMs: number): Service {
+  return { interruptions: [interruptionOf(wallMs, wallMs)], copies: [] }
 }
 
 export function isEntryGap(beforeMs: number, wallMs: number): boolean {
@@ -44,7 +41,7 @@ export function noteInterruption(core: Core): void {
 
 /** Returns true if the cluster has served without an interruption from `wallMs` until now. */
 export function hasServedSince({ lineage }: Core, wallMs: number): boolean {
-  return lineage?.service?.interruptions.every(({ startMs }) => startMs < wallMs) === true
+  return lineage?.service.interruptions.every(({ startMs }) => startMs < wallMs) === true
 }
 
 export function noteResumedSession(core: Core, { openedMs }: Session): void {
@@ -73,17 +70,16 @@ export function hasProduction(sessions: Iterable<Session>): boolean {
 }
 
 /**
- * Updates the record of the cluster's interruptions and known copies. Does nothing if `beginServiceRecord` has not created
- * that record yet.
+ * Updates the record of the cluster's interruptions and known copies. Does nothing until the duty `marks.begun` has
+ * created that record.
  */
 export function changeServiceRecord(core: Core, change: Partial<Service>): void {
   const { lineage } = core
-  if (lineage?.service !== undefined)
-    core.lineage = { ...lineage, service: { ...lineage.service, ...change } }
+  if (lineage !== undefined) core.lineage = { ...lineage, service: { ...lineage.service, ...change } }
 }
 
 function openCutOff({ lineage }: Core): Service['cutOff'] {
-  const cutOff = lineage?.service?.cutOff
+  const cutOff = lineage?.service.cutOff
   return cutOff?.toMs === undefined ? cutOff : undefined
 }
 

@@ -2,7 +2,7 @@ import type { Core } from '../core.ts'
 import type { Duty } from '../operation.ts'
 import { DONE } from '../result.ts'
 import { numberOf } from './incarnation.ts'
-import { beginServiceRecord } from './interruptions.ts'
+import { newServiceRecord } from './interruptions.ts'
 
 // A cluster that starts from old copies of its data uses the same Raft terms and indexes a second time. Only a random
 // number for each term distinguishes the two histories, so the ledger keeps the random numbers of its latest terms
@@ -39,9 +39,8 @@ export type PositionVerdict = 'reached' | 'lost' | 'past'
 
 export const marksBegun: Duty<'marks.begun'> = ({ core }, { key, nonce }) => {
   if (core.lineage !== undefined) return DONE
-  core.lineage = { key, terms: [] }
+  core.lineage = { key, terms: [], service: newServiceRecord(core.wallMs) }
   noteTerm(core, nonce)
-  beginServiceRecord(core)
   return DONE
 }
 

@@ -4,7 +4,6 @@ import { checkNames } from '../capacity/room.ts'
 import type { Core, Floor, Loss, NewCounter } from '../core.ts'
 import { askForSurveys } from '../database/survey.ts'
 import type { Session } from '../graph.ts'
-import { EVIDENCE_LEVEL } from '../levels.ts'
 import { limitTable, REASON_LENGTH_MAX } from '../limits.ts'
 import { nameKey, namespaceOf } from '../names.ts'
 import type { SessionCommand } from '../operation.ts'
@@ -62,7 +61,6 @@ export const sequenceExpect: SessionCommand<'sequence.expect'> = {
  * the counter and its definition are recorded. Returns true if a counter has begun.
  */
 export function noteHeldDraws(sequences: Sequences, session: Session, request: CommandRequest): boolean {
-  if (sequences.core.level < EVIDENCE_LEVEL) return false
   let hasBegun = false
   for (const part of 'parts' in request ? request.parts : [request]) {
     if (part.op !== 'sequence.reserve' && part.op !== 'sequence.next') continue

@@ -1,10 +1,8 @@
 import type { RequestOf } from '@tranca/protocol'
 import { Core, type Sink } from '../core.ts'
 import type { ClientRow } from '../credential/client.ts'
-import { duties } from '../duties.ts'
 import { checkState } from '../invariants.ts'
 import { finishJobs } from '../job/run.ts'
-import { REVOCATION_LEVEL } from '../levels.ts'
 import { takeOver } from '../license/take-over.ts'
 import { defaultLimits } from '../limits.ts'
 import { restoreRows } from '../restore.ts'
@@ -99,10 +97,6 @@ export function restored(rows: Iterable<RowEntry>, restoration: Restoration): Re
   core.incarnation = incarnation
   for (const session of sessions) closeSession(state, session)
   state.waiters.settle()
-  // Raise the feature level to the one that supports revocations. The cluster had already reached that level when it
-  // revoked these clients.
-  if (restoration.revocations?.size)
-    duties['level.raised'](state, { op: 'level.raised', level: REVOCATION_LEVEL })
   for (const [name, row] of restoration.revocations ?? []) state.credentials.set(name, row)
   state.history.restored(before, restoration)
   holdNumbers(state, { index: restoration.index, wallMs, by })

@@ -1,5 +1,4 @@
 import { endsBefore } from '@tranca/protocol/internal'
-import { REMOVED_SITE_LEVEL } from '../levels.ts'
 import { nameKey, withoutBlankEnds } from '../names.ts'
 import { type Detail, type Refusal, refuse } from '../result.ts'
 import type { Authorization } from '../sequence/authorized.ts'
@@ -133,7 +132,7 @@ function checkResult(one: Reconciliation | undefined, { before }: Selection): Re
 }
 
 function checkRanges(
-  { core, licenses, sequences }: State,
+  { licenses, sequences }: State,
   authorization: Authorization | undefined,
   wallMs: number,
 ): Refusal | undefined {
@@ -144,8 +143,7 @@ function checkRanges(
   const today = periodOf(wallMs, offset, 'day')
   for (const { from, to, site, validUntil } of ranges) {
     if (validUntil < today) continue
-    if (site !== undefined && core.level >= REMOVED_SITE_LEVEL && licenses.sites.find(site) === undefined)
-      continue
+    if (site !== undefined && licenses.sites.find(site) === undefined) continue
     return site === undefined
       ? obstacleAt(key, 'range', { from, to })
       : obstacleAt(key, 'site', { from, to, site })

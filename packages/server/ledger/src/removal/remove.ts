@@ -65,7 +65,6 @@ export const sequenceRemove: SessionCommand<'sequence.remove', Batch> = {
     const counters = items.flatMap(({ kind, row }) => (kind === 'counter' ? [row] : []))
     forgetEvidence(sequences, namespace, counters)
     for (const item of items) removeItem(state, item)
-    if (items[0]?.kind === 'sequence') forgetTestDatabases(sequences, namespace)
     if (cut !== undefined) sequences.gaps.removeLast(cut, core.limits.stepMax)
     const next =
       rest ?? (isTenant && (after !== END || removeOtherTenantData(state, namespace)) ? END : undefined)
@@ -157,19 +156,6 @@ function forgetEvidence(
     database.latest = undefined
     core.rows.mark(database)
   }
-}
-
-/**
- * Deletes the `testDatabases` entries of a namespace that none of its remaining sequences refers to. Only sequence rows
- * store that a namespace is for tests, so the in-memory map must agree with them.
- */
-function forgetTestDatabases({ testDatabases, table }: Sequences, namespace: string): void {
-  const isUsed = (database: number) => {
-    for (const { testDatabase } of table.in(namespace).values()) if (testDatabase === database) return true
-    return false
-  }
-  for (const [database, own] of testDatabases)
-    if (own === namespace && !isUsed(database)) testDatabases.delete(database)
 }
 
 /**

@@ -1,7 +1,6 @@
 import { expect } from '@tranca/messages'
 import { blocksNewCounters } from '../core.ts'
 import { heavyStepMax, type Step } from '../job/step.ts'
-import { CAPACITY_LEVEL } from '../levels.ts'
 import { ACCEPTED_MAX, NAME_LENGTH_MAX, REASON_LENGTH_MAX } from '../limits.ts'
 import { byCodeUnits, isName, isOwner, nameKey, nameOf, OWNER_EXPECTED } from '../names.ts'
 import type { SessionCommand } from '../operation.ts'
@@ -46,8 +45,7 @@ export const sequenceAccept: SessionCommand<'sequence.accept', Looked> = {
     const held = sequences.heldCounters.table
     const count = name === '' ? held.in(namespace).size : held.countBelow(parent)
     const prefix = `${parent}\0`
-    if (core.level >= CAPACITY_LEVEL && count > core.limits.stepMax)
-      core.jobs.add({ kind: 'accept', prefix, after: '', index: core.index })
+    if (count > core.limits.stepMax) core.jobs.add({ kind: 'accept', prefix, after: '', index: core.index })
     else for (const counter of [...held.from(prefix)]) release(sequences, counter)
     if (isNew) changeLoss(core, { accepted: [...core.loss!.accepted, namespace].sort(byCodeUnits) })
     if (name === '') forgetNewCounters(sequences, namespace)

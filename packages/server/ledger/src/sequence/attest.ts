@@ -1,7 +1,6 @@
 import { createHash } from 'node:crypto'
 import { expect } from '@tranca/messages'
 import { prefixOf } from '@tranca/protocol/internal'
-import { DECLARED_LEVEL } from '../levels.ts'
 import { byCodeUnits, isOwner, nameOf, OWNER_EXPECTED } from '../names.ts'
 import type { SessionCommand } from '../operation.ts'
 import { type Found, invalid, refuse } from '../result.ts'
@@ -59,7 +58,7 @@ function leastLengthOf({ gaps, free, reserved, inDoubt }: Counter): number {
 function reportOf(
   counter: Counter,
   { doubts, databases }: Sequences,
-  { wallMs, index, level }: Readonly<Record<'wallMs' | 'index' | 'level', number>>,
+  { wallMs, index }: Readonly<Record<'wallMs' | 'index', number>>,
 ): string {
   const { sequence, last, free, reserved } = counter
   const { start, digits } = sequence.spec
@@ -74,7 +73,7 @@ function reportOf(
       from: first,
       to,
       count,
-      ...(level >= DECLARED_LEVEL && { declaredToAuthority: filing?.state === 'accepted' }),
+      declaredToAuthority: filing?.state === 'accepted',
       kind,
       wasConfirmed,
       reason,
@@ -85,7 +84,7 @@ function reportOf(
       filed,
     }
   })
-  const isUsed = ({ filed }: (typeof records)[number]) => level >= DECLARED_LEVEL && filed?.state === 'used'
+  const isUsed = ({ filed }: (typeof records)[number]) => filed?.state === 'used'
   const [used, gaps] = [records.filter(isUsed), records.filter((one) => !isUsed(one))]
   const gapCount = gaps.reduce((sum, { count }) => sum + count, 0)
   const issued = toSafeCount(countBetween(from, last, digits))
@@ -113,8 +112,7 @@ function reportOf(
     // counter.
     confirmed: Math.max(0, issued - gapCount - open),
     // `missing` lists the confirmed numbers whose rows a database has lost. These numbers still count as confirmed in
-    // the audit report. An empty list is left out, so that reports below feature level 6, which detects no lost rows,
-    // keep the same bytes.
+    // the audit report. An empty list is left out.
     ...(missing.length > 0 && { missing }),
     gaps,
     ...(used.length > 0 && {

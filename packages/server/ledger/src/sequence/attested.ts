@@ -1,6 +1,5 @@
 import { CHARACTER_BYTES, rowBytes } from '../capacity/namespace.ts'
 import type { Core } from '../core.ts'
-import { CAPACITY_LEVEL } from '../levels.ts'
 import type { Row, RowKey } from '../rows.ts'
 
 /**
@@ -12,7 +11,7 @@ export class Attested implements Row {
   readonly name: string
   readonly by: string
   readonly wallMs: number
-  /** The namespace in which the audit report was made. It is undefined for reports made below feature level 7. */
+  /** The namespace in which the audit report was made. It is undefined in rows that earlier releases wrote. */
   readonly namespace: string | undefined
   /**
    * True if the digest is not that of an audit report, but of the file to which counters were exported before their
@@ -60,8 +59,6 @@ export class Attested implements Row {
   }
 }
 
-/** The maximum number of audit report digests that the cluster keeps below feature level 7. */
-const ATTESTED_MAX = 10_000
 /**
  * How long the digest of an audit report is kept: 11 years. Tax authorities may ask for a report until ten years after
  * the end of its year.
@@ -91,7 +88,7 @@ export class Attestations {
 
   /**
    * Stores the digest of an audit report, unless it is already stored. After adding one, deletes the oldest digest if
-   * it has expired (from feature level 7 on), or if there are too many (below that level).
+   * it has expired.
    */
   add(
     digest: string,
@@ -102,19 +99,18 @@ export class Attestations {
     if (this.#table.has(digest)) return
     const core = this.#core
     const { wallMs } = core
-    const isCounted = core.level < CAPACITY_LEVEL
     const attested = new Attested(digest, {
       order: core.nextOrder(),
       name,
       by: who,
       wallMs,
-      ...(!isCounted && { namespace }),
+      namespace,
       isRemoval,
     })
     this.link(attested)
     core.rows.mark(attested)
     const oldest = this.oldest!
-    if (isCounted ? this.#table.size <= ATTESTED_MAX : wallMs - oldest.wallMs <= KEPT_MS) return
+    if (wallMs - oldest.wallMs <= KEPT_MS) return
     this.#table.delete(oldest.digest)
     this.#charge(oldest, -1)
     core.rows.remove(oldest)

@@ -1,8 +1,8 @@
 import type { Core } from '../core.ts'
-import { gapReasons } from '../frozen-texts.ts'
 import type { Row, RowKey } from '../rows.ts'
 import { advance, countBetween, successor } from './digits.ts'
 import type { FreeNumbers } from './free-numbers.ts'
+import { gapReasons } from './gap-reasons.ts'
 
 export interface AuthorizedRange {
   readonly prefix: string

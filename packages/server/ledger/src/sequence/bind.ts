@@ -1,5 +1,4 @@
 import { expect } from '@tranca/messages'
-import { EMERGENCY_CLOSURE_LEVEL } from '../levels.ts'
 import { nameKey } from '../names.ts'
 import type { SessionCommand } from '../operation.ts'
 import { type Found, invalid, refuse } from '../result.ts'
@@ -34,7 +33,7 @@ export const sequenceBind: SessionCommand<'sequence.bind', Looked> = {
 
   take({ emergencies, sequences, core }, _session, { database }, { sequence }) {
     emergencies.bind(sequence.key, database)
-    const ended = core.level >= EMERGENCY_CLOSURE_LEVEL && sequences.closures.endedOf(sequence.key)
+    const ended = sequences.closures.endedOf(sequence.key)
     return { ok: true, value: { spec: copySpec(sequence.spec), revision: core.nextOrder(), ...ended } }
   },
 }

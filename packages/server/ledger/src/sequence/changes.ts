@@ -1,5 +1,4 @@
 import type { Session } from '../graph.ts'
-import { SEQUENCE_CHANGES_LEVEL } from '../levels.ts'
 import { nameOf } from '../names.ts'
 import type { State } from '../state.ts'
 import type { Counter, Sequence } from './sequence.ts'
@@ -28,7 +27,6 @@ export function settingsOf(
  * setting has changed.
  */
 export function recordChanges(state: State, session: Session, sequence: Sequence, before: Settings): void {
-  if (state.core.level < SEQUENCE_CHANGES_LEVEL) return
   const changes = Object.entries(settingsOf(state, sequence))
     .filter(([setting, now]) => now !== before[setting])
     .map(([setting, now]) => `${setting} ${JSON.stringify(before[setting])} -> ${JSON.stringify(now)}`)

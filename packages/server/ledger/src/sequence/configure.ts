@@ -1,6 +1,5 @@
 import { expect } from '@tranca/messages'
 import type { Session } from '../graph.ts'
-import { DECLARED_LEVEL } from '../levels.ts'
 import { nameKey, nameOf } from '../names.ts'
 import type { SessionCommand } from '../operation.ts'
 import { DONE, type Found, invalid, refuse } from '../result.ts'
@@ -28,13 +27,11 @@ export const sequenceConfigure: SessionCommand<'sequence.configure', Looked> = {
   },
 
   take(state, session, { jumpMax, mustFile, chained, dismissWarnings }, { sequence }) {
-    const isFirstNo =
-      state.core.level >= DECLARED_LEVEL && mustFile === false && sequence.mustFile === undefined
+    const isFirstNo = mustFile === false && sequence.mustFile === undefined
     const before = { ...settingsOf(state, sequence), ...(isFirstNo && { mustFile: '' }) }
     if (jumpMax !== undefined) sequence.jumpMax = jumpMax
     if (chained !== undefined) sequence.isChained = chained
-    if (mustFile !== undefined)
-      sequence.mustFile = mustFile || (state.core.level >= DECLARED_LEVEL ? false : undefined)
+    if (mustFile !== undefined) sequence.mustFile = mustFile
     if (dismissWarnings === true) dismiss(state, session, sequence)
     state.core.rows.mark(sequence)
     recordChanges(state, session, sequence, before)

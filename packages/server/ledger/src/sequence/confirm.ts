@@ -4,8 +4,7 @@ import type { SessionCommand } from '../operation.ts'
 import { refuse } from '../result.ts'
 import type { State } from '../state.ts'
 import { Doubt } from './doubts.ts'
-import { setFailing } from './failing.ts'
-import { updateFailureRecords } from './pass-over.ts'
+import { changeFailures, setFailing } from './failing.ts'
 import type { Counter, Reservation } from './sequence.ts'
 import { findOpen, recordSettlement, type SettlementTarget } from './settle.ts'
 
@@ -66,8 +65,7 @@ export function endConfirmed(
     sequences.databases.noteConfirmed(session, open.counter, value, open.binding)
   const { counter } = open
   if (counter.failing?.value === value) setFailing(sequences, counter)
-  if ((counter.failures ?? counter.rollbacks) !== undefined)
-    updateFailureRecords(sequences, counter, (memory) => memory.noteConfirmation(value))
+  if (counter.failures !== undefined) changeFailures(sequences, counter, (all) => all.noteConfirmation(value))
   recordSettlement(sequences, open, 'confirmed', session, owner, '')
   core.emitValue('sequence.confirmed', session.namespace, name, session.id, owner, value)
 }

@@ -2,7 +2,6 @@ import { expect } from '@tranca/messages'
 import type { SortedTable } from '../capacity/namespace-table.ts'
 import type { Session } from '../graph.ts'
 import { heavyStepMax, type Step } from '../job/step.ts'
-import { CAPACITY_LEVEL, ORDER_LEVEL } from '../levels.ts'
 import { nameKey, nameOf, namespaceOf } from '../names.ts'
 import type { SessionCommand } from '../operation.ts'
 import { type Found, invalid, type Refusal, refuse } from '../result.ts'
@@ -52,15 +51,14 @@ export const sequenceCopy: SessionCommand<'sequence.copy', Looked> = {
     for (const { key, value } of sequences.closures.in(namespace))
       sequences.closures.close(nameKey(session.namespace, nameOf(key)), value)
     for (const sequence of own) {
-      if (sequence.testDatabase !== undefined) sequences.testDatabases.delete(sequence.testDatabase)
       sequence.testDatabase = database
       core.rows.mark(sequence)
       state.emergencies.bind(sequence.key, undefined)
     }
-    sequences.noteTestCopy(database, session.namespace)
+    sequences.testCopies.add(database, session.namespace)
     const counters = sequences.counters.in(namespace).size
     const isLong = counters + sequences.counters.in(session.namespace).size > core.limits.stepMax
-    if (isLong && core.level >= CAPACITY_LEVEL) {
+    if (isLong) {
       // A namespace counts as a test namespace only if one of its sequences is marked as a test copy. So if the
       // namespace has no sequence yet, create one at once, before the background job copies the rest.
       if (own.length === 0) defineLike(state, session.namespace, originals[0]!, database)
@@ -123,9 +121,9 @@ function checkClosures(
 }
 
 function checkRoom({ core, counters, table }: Sequences, from: string, to: string): Refusal | undefined {
-  const { namespaces, limits, level } = core
+  const { namespaces, limits } = core
   const isOver = (rows: SortedTable<{ readonly key: string }>) => {
-    const size = level < CAPACITY_LEVEL ? rows.size : rows.in(to).size
+    const size = rows.in(to).size
     if (size + rows.in(from).size <= limits.namesMax) return false
     const added = [...rows.in(from).keys()].filter((key) => !rows.has(nameKey(to, nameOf(key))))
     return size + added.length > limits.namesMax
@@ -144,14 +142,14 @@ function checkRoom({ core, counters, table }: Sequences, from: string, to: strin
  * uses a test namespace. A test copy must not take production's numbers, and production must not take test numbers.
  */
 export function checkTestCopy(
-  { core, testCopies, testDatabases, databases }: Sequences,
+  { testCopies, databases }: Sequences,
   { namespace }: Session,
   sequence: Sequence | undefined,
   database: number,
 ): Refusal | undefined {
-  const all = core.level < ORDER_LEVEL ? undefined : testCopies.namespacesOf(database)
-  const own = all === undefined ? testDatabases.get(database) : all[0]
-  if (own === namespace || all?.includes(namespace)) return undefined
+  const all = testCopies.namespacesOf(database)
+  if (all.includes(namespace)) return undefined
+  const [own] = all
   if (own !== undefined) return invalid('namespace', namespace, expect('namespaceOfCopy', { namespace: own }))
   if (sequence?.testDatabase === undefined) return undefined
   const isOriginal = databases

@@ -1,6 +1,5 @@
 import { expect } from '@tranca/messages'
 import { checkNames } from '../capacity/room.ts'
-import { PERIOD_PREFIX_LEVEL } from '../levels.ts'
 import { isName, nameKey } from '../names.ts'
 import type { SessionCommand } from '../operation.ts'
 import { invalid, READY } from '../result.ts'
@@ -21,12 +20,12 @@ export const sequenceDefine: SessionCommand<'sequence.define'> = {
     const bad =
       sequences.closures.checkName(nameKey(session.namespace, name)) ??
       checkSpec(spec) ??
-      checkPrefix(core, spec, sequence?.spec)
+      checkPrefix(spec, sequence?.spec)
     if (bad !== undefined) return bad
     if (sequence === undefined) return checkNames(core, table, session.namespace, 'sequences') ?? READY
     return (
       (sequences.isFormFixed(sequence) ? checkSameForm(sequence.spec, spec) : undefined) ??
-      checkPrefixChange(sequence, withPrefixKind(core, spec, sequence.spec)) ??
+      checkPrefixChange(sequence, withPrefixKind(spec, sequence.spec)) ??
       READY
     )
   },
@@ -42,8 +41,8 @@ export const sequenceDefine: SessionCommand<'sequence.define'> = {
     if (isSameSpec(sequence.spec, spec)) return { ok: true, value: { created: false } }
     const { core } = sequences
     const before = settingsOf(state, sequence)
-    const next = withPrefixKind(core, spec, sequence.spec)
-    const sharedPrefix = core.level < PERIOD_PREFIX_LEVEL ? undefined : sharedPrefixOf(sequence, next)
+    const next = withPrefixKind(spec, sequence.spec)
+    const sharedPrefix = sharedPrefixOf(sequence, next)
     if (sequence.counters.size > 0) sequence.pastPrefixes = periodPrefixesOf(sequence)
     sequence.redefine(next)
     core.rows.mark(sequence)

@@ -1,9 +1,9 @@
 import type { GapRecord } from '../contract.ts'
-import { gapReasons } from '../frozen-texts.ts'
 import type { Session } from '../graph.ts'
 import type { State } from '../state.ts'
 import { advance, countBetween, successor } from './digits.ts'
 import { TWICE } from './emergencies.ts'
+import { gapReasons } from './gap-reasons.ts'
 import { type Counter, Gap } from './sequence.ts'
 import { toSafeCount } from './sequences.ts'
 

@@ -1,7 +1,6 @@
 import type { RequestOf } from '@tranca/protocol'
 import { isHeld } from '../database/held-doubts.ts'
 import type { Session } from '../graph.ts'
-import { EMERGENCY_CLOSURE_LEVEL, EVIDENCE_LEVEL, LEFT_OUT_LEVEL } from '../levels.ts'
 import { byCodeUnits, nameKey } from '../names.ts'
 import type { SessionCommand } from '../operation.ts'
 import type { Found } from '../result.ts'
@@ -54,12 +53,9 @@ interface Report {
 const declaredFilingStates: ReadonlySet<string | undefined> = new Set(['exported', 'filed', 'accepted'])
 
 export const sequenceEmergencyUse: SessionCommand<'sequence.emergencyUse', Looked> = {
-  look({ core, sequences, emergencies }, session, request) {
-    // From feature level 8 on, a report of emergency numbers is accepted even if the counter was closed in the
-    // meantime, because the numbers are on documents anyway.
-    const takesClosed = core.level >= EMERGENCY_CLOSURE_LEVEL
-    const found = takesClosed ? sequences.locate(session, request) : sequences.locateOpen(session, request)
-    if (takesClosed && !found.ok && (found.cause === 'periodClosed' || found.cause === 'sequenceRemoved'))
+  look({ sequences, emergencies }, session, request) {
+    const found = sequences.locate(session, request)
+    if (!found.ok && (found.cause === 'periodClosed' || found.cause === 'sequenceRemoved'))
       return (
         emergencies.checkRoom(session.namespace) ?? {
           ok: true,
@@ -188,7 +184,7 @@ function judgeUsed(report: Report, value: string, gap: Gap | undefined): Emergen
     const { owner, kind, filing } = gap.record
     // After a restore, a comparison with the documents (`reconcile`) may have marked this number as used before the
     // emergency report arrived. Both refer to the same document, so the number was not issued twice.
-    const isFound = kind === 'lost' && filing?.owner === RECONCILE && state.core.level >= EVIDENCE_LEVEL
+    const isFound = kind === 'lost' && filing?.owner === RECONCILE
     if (filing?.state === 'used') return owner === EMERGENCY || isFound ? undefined : 'twice'
     return declaredFilingStates.has(filing?.state) || kind === 'unauthorized' ? 'twice' : 'used'
   }
@@ -224,8 +220,7 @@ function recordAll(
   const runs: Run[] = []
   const twice: string[] = []
   const follows = ({ to }: Run, value: string): boolean =>
-    successor(to, digits) === value &&
-    (state.core.level < LEFT_OUT_LEVEL || !near.some(({ record }) => to < record.from && record.from < value))
+    successor(to, digits) === value && !near.some(({ record }) => to < record.from && record.from < value)
   for (const value of values) {
     const gap = near.find(({ record }) => record.from <= value && value <= record.to)
     // Ignore a value that sorts within a gap record but that counting never reaches, because the cluster has never

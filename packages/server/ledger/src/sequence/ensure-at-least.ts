@@ -1,5 +1,4 @@
 import type { RequestOf } from '@tranca/protocol'
-import { JUMP_LEVEL } from '../levels.ts'
 import type { SessionCommand } from '../operation.ts'
 import { type Refusal, refuse } from '../result.ts'
 import { recordCounter } from './changes.ts'
@@ -64,7 +63,7 @@ function checkJump(
   { sequence, spec, counter }: CounterLookup,
 ): Refusal | undefined {
   const next = counter && nextNew(counter, spec)
-  if (next === undefined || core.level < JUMP_LEVEL) return undefined
+  if (next === undefined) return undefined
   const count = toSafeCount(countBetween(next, value, spec.digits))
   const max = sequence?.jumpMax ?? core.limits.jumpMax
   return count > max ? refuse('jumpTooFar', { name, last: counter!.last, value, count, max }) : undefined

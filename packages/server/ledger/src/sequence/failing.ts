@@ -1,13 +1,12 @@
 import type { RequestOf } from '@tranca/protocol'
 import type { Failing } from './failing-row.ts'
-import type { Failure } from './failures.ts'
-import { changeFailures, guessFromFailure } from './pass-over.ts'
+import { type Failure, Failures } from './failures.ts'
 import type { Counter, Reservation } from './sequence.ts'
 import type { Sequences } from './sequences.ts'
 import { FAILURES_MAX } from './suspects.ts'
 
 // This file counts how often the next number of a counter has been rolled back. `stops/failing-counters.ts` uses the
-// counts to report a failing counter.
+// counts to report a failing counter. If the cause of the rollbacks is not known, `failures.ts` may skip the number.
 
 export type RollbackCause = RequestOf<'sequence.rollback'>['cause']
 
@@ -23,6 +22,14 @@ export function setFailing({ core, withFailing }: Sequences, counter: Counter, f
   core.rows.mark(counter)
 }
 
+/** Applies `change` to the counter's record of failures. The record exists only while it is not empty. */
+export function changeFailures({ core }: Sequences, counter: Counter, change: (all: Failures) => void): void {
+  const failures = counter.failures ?? new Failures(counter)
+  change(failures)
+  counter.failures = failures.isEmpty ? undefined : failures
+  core.rows.mark(counter)
+}
+
 /**
  * Handles a failure (rollback or lost holder) of a reserved number. The counter keeps counts only for its smallest
  * failing number, and does not count rollbacks of a batch. Call it after the number has been added to the free numbers
@@ -30,19 +37,18 @@ export function setFailing({ core, withFailing }: Sequences, counter: Counter, f
  */
 export function countFailure(
   sequences: Sequences,
-  reservation: Reservation,
+  { counter, value }: Reservation,
   failure: Failure,
   sinceLoss: number | undefined,
   cause: RollbackCause,
 ): void {
-  const { counter, value } = reservation
-  // The cause of a rollback is known if the client has stated whether a stored document has the number. Clients of
-  // earlier releases cannot check that. For them, the cluster still guesses: it may skip a number that violates a
-  // unique key or whose holder was lost.
+  // The cause of a rollback is known if the client has stated whether a stored document has the number. Not every
+  // client can check that, such as a caller over plain HTTP. The cluster then guesses: it may skip a number that
+  // violates a unique key or whose holder was lost.
   const isKnown = cause === 'numberStored' || cause === 'other'
   const isHinted = !isKnown && (failure === 'duplicateKey' || (sinceLoss ?? 0) >= FAILURES_MAX)
   if (isHinted || counter.failures?.passedOver.has(value))
-    guessFromFailure(sequences, reservation, failure, sinceLoss)
+    changeFailures(sequences, counter, (all) => all.noteFailure(value, failure, sinceLoss))
   const known = failingOf(counter)
   if (failure === 'batch' || counter.failures?.passedOver.has(value) || (known && known.value < value)) return
   const {
@@ -62,8 +68,8 @@ export function countFailure(
 
 /**
  * Makes the counter skip its failing number if that number is below `largest`, and has failed more than once with a
- * violated unique key or without a stated cause. Clients of earlier releases report their largest used number in order
- * to get past a smaller number that keeps failing.
+ * violated unique key or without a stated cause. A program that cannot check its documents reports its largest used
+ * number in order to get past a smaller number that keeps failing.
  */
 export function passOverBelow(sequences: Sequences, counter: Counter, largest: string): void {
   const failing = failingOf(counter)

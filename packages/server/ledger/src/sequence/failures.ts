@@ -1,9 +1,12 @@
-import { FAILING_AFTER, NUMBERS_MAX, type Rollbacks } from '../frozen/rollbacks.ts'
 import { count, flag, list, optional, record, type TypeOf, text } from '../row-shape.ts'
 import { countBetween } from './digits.ts'
 import { type OpenNumbers, PassedOver, runField } from './passed-over.ts'
 import { FAILURES_MAX } from './suspects.ts'
 
+/** The limit on the failing numbers whose failures are counted for one counter. */
+const NUMBERS_MAX = 32
+/** After this many failures without a confirmation, a counter is reported as failing. */
+export const FAILING_AFTER = 37
 /** A free number is skipped after it has failed this many times, if a larger number has been used in the meantime. */
 const FAILURES = 5
 /**
@@ -59,10 +62,10 @@ type FailuresRow = TypeOf<typeof failuresField>
 export type Failure = 'rollback' | 'duplicateKey' | 'batch' | 'lost'
 
 /**
- * The recent failures of one counter's numbers, under the rule of feature level 7. A number that a document already has
- * fails for every holder, and is always the first to be issued again. A faulty document causes the same pattern, so
- * failures only change the order in which numbers are issued, and never discard a number. The order changes only if
- * there is also a violated unique key, a lost holder, or a larger number in use.
+ * The recent failures of one counter's numbers whose cause is not known. A number that a document already has fails for
+ * every holder, and is always the first to be issued again. A faulty document causes the same pattern, so failures only
+ * change the order in which numbers are issued, and never discard a number. The order changes only if there is also a
+ * violated unique key, a lost holder, or a larger number in use.
  */
 export class Failures {
   readonly passedOver: PassedOver
@@ -87,16 +90,6 @@ export class Failures {
     this.#draws = row.draws ?? 0
     this.#numbers = row.numbers ?? []
     this.#inUse = row.inUse ?? []
-  }
-
-  /** Creates a counter's failure record for feature level 7 from the rollbacks that feature level 6 has counted. */
-  static after(counter: OpenNumbers, before: Rollbacks): Failures {
-    const { inARow, numbers } = before.rowValue()
-    return new Failures(counter, {
-      inARow,
-      numbers: numbers.map(({ value, rollbacks }) => ({ value, failures: rollbacks, isSuspect: false })),
-      inUse: numbers.filter(({ isInUse }) => isInUse).map(({ value }) => value),
-    })
   }
 
   get isEmpty(): boolean {

@@ -39,13 +39,11 @@ export class FreeNumbers {
     return this.#blocks[0]?.from[0]
   }
 
-  /** Returns the smallest free number in `from`..`to` that is not listed in `except`; undefined if there is none. */
-  firstIn(from: string, to: string, except: readonly string[] = []): string | undefined {
+  /** Returns the smallest free number in `from`..`to`; undefined if there is none. */
+  firstIn(from: string, to: string): string | undefined {
     for (const [first, last] of this.ranges()) {
       if (last < from) continue
-      let value = first < from ? from : first
-      while (value < last && except.includes(value)) value = successor(value, this.#digits)!
-      if (except.includes(value)) continue
+      const value = first < from ? from : first
       return value <= to ? value : undefined
     }
     return undefined

@@ -27,9 +27,9 @@ export function noteMove(counter: Counter, wallMs: number): void {
 }
 
 /**
- * Migrates a counter after the feature level has risen. If it has holes (free numbers below its last number), the time
- * at which its free numbers last changed is stored in `monthEnds` as their date, so that later changes cannot move that
- * date. Call it once for each counter.
+ * Completes the row of a counter that an earlier release wrote. If the counter has holes (free numbers below its last
+ * number), the time at which its free numbers last changed is stored in `monthEnds` as their date, so that later
+ * changes cannot move that date. Call it once for each counter.
  */
 export function dateHole(core: Core, counter: Counter): void {
   const { free, last, freeChangedMs: wallMs, monthEnds, sequence } = counter

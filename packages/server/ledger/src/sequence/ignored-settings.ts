@@ -1,7 +1,6 @@
 import type { SequenceSpec } from '../contract.ts'
 import type { Core } from '../core.ts'
 import type { Session } from '../graph.ts'
-import { SEED_LEVEL } from '../levels.ts'
 import type { IgnoredSettings } from './period-rows.ts'
 import type { Counter } from './sequence.ts'
 
@@ -33,7 +32,6 @@ export function noteIgnoredSettings(
   counter: Counter,
   want: SequenceSpec,
 ): void {
-  if (core.level < SEED_LEVEL) return
   const { prefix, start, reset, utcOffsetMinutes } = counter.sequence.spec
   if (want.prefix !== prefix && want.prefix !== '') note(core, session, counter, 'prefix', want.prefix)
   if (reset === 'never') return

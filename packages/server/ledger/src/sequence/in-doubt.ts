@@ -1,7 +1,6 @@
 import { prefixOf } from '@tranca/protocol/internal'
 import { isCheckDue } from '../database/check-table.ts'
 import { isHeld } from '../database/held-doubts.ts'
-import { PROOF_LEVEL, TABLE_CHECK_LEVEL } from '../levels.ts'
 import { nameOf, namespaceOf, pageSize, withNext } from '../names.ts'
 import type { Read } from '../operation.ts'
 import type { Row } from '../rows.ts'
@@ -47,18 +46,15 @@ export const sequenceInDoubt: Read<'sequence.inDoubt'> = (
   const numbers = shown.map((doubt) => viewOf(sequences, doubt, database))
   const page = withNext({ numbers }, shown.length < found.length ? shown.at(-1)!.id : undefined)
   if (database === undefined) return { ok: true, value: page }
-  const check = core.level >= TABLE_CHECK_LEVEL && {
-    checkDue: isCheckDue(sequences.databases.get(namespace, database), wallMs),
-    ...(core.loss && { restoredMs: Math.max(0, Math.floor(core.loss.wallMs)) }),
-    ...(core.level >= PROOF_LEVEL && { checkLevel: core.level }),
-  }
   const unproven = shown.length < found.length ? [] : unprovenOf(sequences, namespace, prefix, size)
   return {
     ok: true,
     value: {
       ...page,
       settledBeforeMs: settledBeforeMs(sequences, database),
-      ...check,
+      checkDue: isCheckDue(sequences.databases.get(namespace, database), wallMs),
+      ...(core.loss && { restoredMs: Math.max(0, Math.floor(core.loss.wallMs)) }),
+      checkLevel: core.level,
       ...(unproven.length > 0 && { unproven }),
     },
   }
@@ -136,8 +132,8 @@ function viewOf(sequences: Sequences, doubt: Listed, database: number | undefine
 }
 
 /**
- * Returns the prefix that a number would get with the current settings. It is used for numbers that were issued below
- * feature level 4, which did not store the prefix.
+ * Returns the prefix that a number would get with the current settings. It is used for numbers that an earlier release
+ * stored without their prefix.
  */
 function presentPrefix({ authorized }: Sequences, { counter, value }: Listed): string {
   const range = authorized.get(counter.key)?.ranges.find(({ from, to }) => from <= value && value <= to)

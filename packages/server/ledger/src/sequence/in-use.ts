@@ -1,7 +1,5 @@
 import type { Session } from '../graph.ts'
-import { STORED_NUMBER_LEVEL, TRIAL_LEVEL } from '../levels.ts'
-import { passOverBelow } from './failing.ts'
-import { guessFromJump } from './pass-over.ts'
+import { changeFailures, passOverBelow } from './failing.ts'
 import type { Counter } from './sequence.ts'
 import type { Sequences } from './sequences.ts'
 
@@ -14,8 +12,7 @@ import type { Sequences } from './sequences.ts'
  * out of use) if it is rolled back later.
  *
  * If the counter itself has issued `value`, as when a program reports its largest number at each start, smaller free
- * numbers stay free. Those that have failed repeatedly are skipped by later draws; only at feature level 6 do they
- * become gap records too.
+ * numbers stay free. Those that have failed repeatedly are skipped by later draws.
  *
  * @returns the first and the last free number that became a gap; undefined if none did
  */
@@ -25,12 +22,10 @@ export function markSmallerNumbersInUse(
   { value, owner, reason }: { readonly value: string; readonly owner: string; readonly reason: string },
   counter: Counter | undefined,
 ): { readonly from: string; readonly to: string } | undefined {
-  if (counter === undefined || sequences.core.level < TRIAL_LEVEL) return undefined
+  if (counter === undefined) return undefined
   const { free, reserved } = counter
   const isForeign = value > counter.last || free.has(value)
-  const repeated = counter.rollbacks?.repeated() ?? []
-  const isMeant = (from: string, to: string) =>
-    from <= value && (isForeign || to === value || repeated.some((one) => from <= one && one <= to))
+  const isMeant = (from: string, to: string) => from <= value && (isForeign || to === value)
   const runs = [...free.ranges()]
     .filter(([from, to]) => isMeant(from, to))
     .map(([from, to]) => ({ from, to: to < value ? to : value }))
@@ -44,10 +39,14 @@ export function markSmallerNumbersInUse(
     )
   }
   const passed = [...reserved.values()].filter((open) => isMeant(open.value, open.value))
-  const isGuessing = sequences.core.level < STORED_NUMBER_LEVEL
-  if (isGuessing || counter.failures !== undefined)
-    guessFromJump(sequences, counter, value, passed, isForeign)
-  for (const open of isGuessing ? [] : passed) {
+  if (counter.failures !== undefined) {
+    changeFailures(sequences, counter, (failures) => {
+      for (const open of passed) failures.noteInUse(open.value)
+      if (isForeign) failures.noteJump()
+      failures.noteLargest(value)
+    })
+  }
+  for (const open of passed) {
     open.isInUse = true
     sequences.core.rows.mark(open)
   }

@@ -1,12 +1,11 @@
 import { expect } from '@tranca/messages'
 import type { RequestOf } from '@tranca/protocol'
-import { gapReasons } from '../frozen-texts.ts'
 import type { Session } from '../graph.ts'
-import { JUMP_LEVEL } from '../levels.ts'
 import { REASON_LENGTH_MAX } from '../limits.ts'
 import { isOwner, OWNER_EXPECTED } from '../names.ts'
 import { invalid, type Refusal, refuse } from '../result.ts'
 import { countBetween, isValue, successor } from './digits.ts'
+import { gapReasons } from './gap-reasons.ts'
 import { markSmallerNumbersInUse } from './in-use.ts'
 import type { Counter } from './sequence.ts'
 import { type CounterLookup, nextNew, type Sequences } from './sequences.ts'
@@ -63,7 +62,7 @@ export function jump(
   sequences.noteFirst(place, counter, successor(value, spec.digits))
   // Store the previous position so that the jump can be undone, unless the counter is on hold after a restore. The
   // previous position of a held counter is not reliable enough to return to.
-  if (counter.heldFrom === 0 && sequences.core.level >= JUMP_LEVEL) counter.jumpedFrom = before
+  if (counter.heldFrom === 0) counter.jumpedFrom = before
   if (from === undefined || numbers === 0n) return counter
   const { heldFrom } = counter
   const why =

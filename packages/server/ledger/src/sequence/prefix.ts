@@ -1,14 +1,6 @@
 import { expect } from '@tranca/messages'
-import {
-  hasShortYear,
-  namesPeriod,
-  periodPartsIn,
-  prefixOf,
-  splitPeriodPrefix,
-} from '@tranca/protocol/internal'
+import { namesPeriod, periodPartsIn, prefixOf, splitPeriodPrefix } from '@tranca/protocol/internal'
 import type { SequenceSpec } from '../contract.ts'
-import type { Core } from '../core.ts'
-import { PERIOD_PREFIX_LEVEL, SHORT_YEAR_LEVEL } from '../levels.ts'
 import { invalid, type Refusal } from '../result.ts'
 import type { Sequence } from './sequence.ts'
 
@@ -23,15 +15,13 @@ const placeholders = {
 
 /**
  * Returns `spec` with `hasPeriodPrefix` set if placeholders such as `{year}` in its prefix are to be replaced. An
- * unchanged prefix keeps its previous meaning. In a new prefix, placeholders are recognized if the feature level
- * supports them.
+ * unchanged prefix keeps its meaning, because rows that earlier releases wrote may have braces that are plain text.
  */
-export function withPrefixKind({ level }: Core, spec: SequenceSpec, before?: SequenceSpec): SequenceSpec {
+export function withPrefixKind(spec: SequenceSpec, before?: SequenceSpec): SequenceSpec {
   const hasPeriodPrefix =
     before?.prefix === spec.prefix
       ? before.hasPeriodPrefix === true
-      : level >= PERIOD_PREFIX_LEVEL &&
-        namesPeriod(spec.prefix, level >= SHORT_YEAR_LEVEL && spec.reset !== 'never')
+      : namesPeriod(spec.prefix, spec.reset !== 'never')
   const { hasPeriodPrefix: _asked, ...plain } = spec
   return hasPeriodPrefix ? { ...plain, hasPeriodPrefix } : plain
 }
@@ -41,12 +31,11 @@ export function withPrefixKind({ level }: Core, spec: SequenceSpec, before?: Seq
  * With too few, numbers of two periods would have the same text. With too many, the prefix needs a part of the date
  * that is not stored for a number.
  */
-export function checkPrefix(core: Core, spec: SequenceSpec, before?: SequenceSpec): Refusal | undefined {
-  const { prefix, reset, hasPeriodPrefix } = withPrefixKind(core, spec, before)
+export function checkPrefix(spec: SequenceSpec, before?: SequenceSpec): Refusal | undefined {
+  const { prefix, reset, hasPeriodPrefix } = withPrefixKind(spec, before)
   if (hasPeriodPrefix !== true) return undefined
   const named = periodPartsIn(prefix).map((part) => `{${part}}`)
-  const lacksYear = core.level < SHORT_YEAR_LEVEL && hasShortYear(prefix)
-  if (!lacksYear && named.join(' ') === placeholders[reset]) return undefined
+  if (named.join(' ') === placeholders[reset]) return undefined
   const expected =
     reset === 'never'
       ? expect('prefixWithoutPeriod')

@@ -1,6 +1,5 @@
 import { expect } from '@tranca/messages'
 import { page } from '../capacity/page.ts'
-import { CAPACITY_LEVEL } from '../levels.ts'
 import { nameKey, withNext, withoutBlankEnds } from '../names.ts'
 import type { Read, SessionCommand } from '../operation.ts'
 import { type Found, invalid } from '../result.ts'
@@ -10,12 +9,6 @@ import { type Sequences, scopeOf } from './sequences.ts'
 
 // The operation `sequence.reconciled` reports that a client has compared a sequence's numbers with the ERP's documents.
 // The ledger keeps only a summary, which the command `tranca doctor` shows.
-
-/**
- * The maximum number of stored results of comparisons with the ERP's documents below feature level 7. Beyond it, the
- * oldest results are deleted, even if they report differences.
- */
-const RECONCILIATIONS_MAX = 10_000
 
 interface Looked extends Found {
   readonly sequence: Sequence
@@ -64,10 +57,6 @@ export const sequenceReconciled: SessionCommand<'sequence.reconciled', Looked> =
       const reconciliation = new Reconciliation(key, result)
       reconciliations.set(key, reconciliation)
       core.rows.mark(reconciliation)
-    }
-    if (core.level < CAPACITY_LEVEL && reconciliations.size > RECONCILIATIONS_MAX) {
-      const oldestFirst = [...reconciliations.values()].sort((a, b) => a.result.order - b.result.order)
-      for (const one of oldestFirst.slice(0, -RECONCILIATIONS_MAX)) remove(one)
     }
     return { ok: true, value: { count: request.results.length, kept: kept.size } }
   },

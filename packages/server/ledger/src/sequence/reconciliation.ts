@@ -7,10 +7,7 @@ export interface ReconciledSpan {
 }
 
 export interface ReconciliationRow {
-  /**
-   * The creation order of this comparison result. Below feature level 7, the oldest result is deleted first when there
-   * are too many.
-   */
+  /** The creation order of this comparison result. */
   readonly order: number
   readonly documents: number
   readonly differences: number

@@ -2,7 +2,6 @@ import { expect } from '@tranca/messages'
 import type { RequestOf, ResultOf } from '@tranca/protocol'
 import { prefixOf } from '@tranca/protocol/internal'
 import type { Session } from '../graph.ts'
-import { SET_ASIDE_LEVEL, SHARED_DRAW_LEVEL } from '../levels.ts'
 import { noteWork } from '../license/activity.ts'
 import { WAIT_MS_MAX } from '../limits.ts'
 import { isOwner, OWNER_EXPECTED } from '../names.ts'
@@ -12,9 +11,9 @@ import type { State } from '../state.ts'
 import { type Drawn, draw, type Unusable } from './authorized.ts'
 import { confirmAll } from './confirm.ts'
 import { checkTestCopy } from './copy.ts'
+import { changeFailures } from './failing.ts'
 import { noteIgnoredSettings } from './ignored-settings.ts'
 import { checkSeed, firstNew, overflow } from './new-numbers.ts'
-import { changeFailures } from './pass-over.ts'
 import { periodOf } from './period.ts'
 import { noteSeed, seedOf } from './seeds.ts'
 import { Reservation } from './sequence.ts'
@@ -100,7 +99,7 @@ export const sequenceReserve: SessionCommand<'sequence.reserve', Looked> = {
     const deadlineMs = ttlMs === 0 ? -1 : core.timeMs + ttlMs
     const owner = session.owner(ownerName)
     const reservation = new Reservation(owner, core.nextOrder(), counter, value, deadlineMs)
-    if (core.level >= SET_ASIDE_LEVEL) reservation.prefix = prefix
+    reservation.prefix = prefix
     if (reissued) reservation.failures = sequences.suspects.take(counter.key, value)
     const { database } = request
     if (database !== undefined) reservation.binding = { database, reservedMs: core.wallMs }
@@ -112,8 +111,7 @@ export const sequenceReserve: SessionCommand<'sequence.reserve', Looked> = {
     const carried = request.confirm && {
       confirmed: confirmAll(state, session, name, counter, request.confirm),
     }
-    const hasMore =
-      request.count !== undefined || (request.others !== undefined && core.level >= SHARED_DRAW_LEVEL)
+    const hasMore = request.count !== undefined || request.others !== undefined
     const number = {
       value,
       prefix,

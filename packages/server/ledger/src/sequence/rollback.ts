@@ -2,7 +2,6 @@ import { expect } from '@tranca/messages'
 import type { RequestOf, ResultOf } from '@tranca/protocol'
 import { holdIfBehind } from '../database/held-doubts.ts'
 import type { Session } from '../graph.ts'
-import { PASS_OVER_LEVEL } from '../levels.ts'
 import { REASON_LENGTH_MAX } from '../limits.ts'
 import type { SessionCommand } from '../operation.ts'
 import { invalid, refuse } from '../result.ts'
@@ -34,12 +33,12 @@ export const sequenceRollback: SessionCommand<'sequence.rollback', SettlementTar
 
   take: (state, session, request, found) => ({
     ok: true,
-    value: endRolledBack(state, session, request, found, failureOf(state, request.evidence)),
+    value: endRolledBack(state, session, request, found, failureOf(request.evidence)),
   }),
 }
 
-function failureOf({ core }: State, evidence: string | undefined): Failure {
-  if (evidence === 'writeRefused' && core.level >= PASS_OVER_LEVEL) return 'batch'
+function failureOf(evidence: string | undefined): Failure {
+  if (evidence === 'writeRefused') return 'batch'
   return evidence === 'duplicateKey' ? evidence : 'rollback'
 }
 

@@ -1,7 +1,6 @@
 import { isNearEnd } from '@tranca/protocol/internal'
 import type { Scope } from '../contract.ts'
 import type { Session } from '../graph.ts'
-import { SEED_LEVEL } from '../levels.ts'
 import { advance, countBetween, isValue, reaches, successor } from './digits.ts'
 import { periodOf } from './period.ts'
 import type { Counter } from './sequence.ts'
@@ -36,9 +35,9 @@ export function seedOf(
  * began just after the value, received it as a seed (initial value), or ended at it.
  */
 export function isOfEarlierPeriod(sequences: Sequences, place: CounterLookup, value: string): boolean {
-  const { level, loss } = sequences.core
+  const { loss } = sequences.core
   const { digits, width, utcOffsetMinutes, reset } = place.spec
-  const earlier = level < SEED_LEVEL ? [] : earlierCounters(sequences, place)
+  const earlier = earlierCounters(sequences, place)
   if (earlier.length === 0) return false
   const seeds = earlier.flatMap((counter) => counter.seeds ?? []).map((seed) => seed.value)
   // A malformed seed (a program's last used number) is treated as left over from an earlier period in two cases. First,
@@ -73,7 +72,7 @@ export function noteSeed(
 ): void {
   const { core } = sequences
   const { seedIfAbsent: value } = request
-  if (value === undefined || place.period === '' || core.level < SEED_LEVEL) return
+  if (value === undefined || place.period === '') return
   if (place.counter === undefined && numbersBefore(counter) !== undefined) {
     counter.isStartSuspect = request.scope.period
       ? isOfEarlierPeriod(sequences, place, value)
@@ -99,16 +98,16 @@ export function lateStartOf(counter: Counter): { from: string; to: string } | un
 }
 
 /**
- * Flags a counter that may have begun at a seed (initial value) from an earlier period, because feature levels below 7
- * applied a seed in every period. Call it once for each counter, when the feature level has risen.
+ * Flags a counter that may have begun at a seed (initial value) from an earlier period, because the release that wrote
+ * its row applied a seed in every period. The job `upgrade` calls it once for each counter.
  */
 export function flagSuspectStart(sequences: Sequences, counter: Counter): void {
   // Skip counters that have no period or are already flagged. Also skip a counter that was only imported (`jumpedFrom`
   // is empty), because it has issued no number.
   if (counter.period === '' || counter.jumpedFrom === '' || counter.isStartSuspect) return
   if (numbersBefore(counter) === undefined) return
-  // Feature levels below 7 stored no seeds (initial values). So the counter's start is suspect if the same company and
-  // branch issued a number in an earlier period, or began at the same number in an earlier period.
+  // The row has no seeds (initial values). So the counter's start is suspect if the same company and branch issued a
+  // number in an earlier period, or began at the same number in an earlier period.
   counter.isStartSuspect = earlierCounters(sequences, placeOf(counter)).some(
     ({ first = '', last }) => first <= last || first === counter.first,
   )

@@ -1,7 +1,6 @@
 import { counterKey } from '@tranca/protocol'
 import type { GapRecord, SequenceSpec } from '../contract.ts'
 import type { Core } from '../core.ts'
-import type { Rollbacks } from '../frozen/rollbacks.ts'
 import { Holding, type Owner } from '../graph.ts'
 import { HashTable } from '../hash-table.ts'
 import { nameOf, namespaceOf, withoutBlankEnds } from '../names.ts'
@@ -138,7 +137,7 @@ export class Counter implements Row {
   seeds: Seeds | undefined
   /**
    * The wall-clock time at which the counter's last number most recently increased. It is recorded only for gapless
-   * sequences, from feature level 7 on.
+   * sequences, and rows that earlier releases wrote may lack it.
    */
   movedMs: number | undefined
   monthEnds: MonthEnds | undefined
@@ -164,10 +163,8 @@ export class Counter implements Row {
    */
   jumpGapsFrom: number | undefined
   failing: Failing | undefined
-  /** The state of the rule of feature level 7, which skips free numbers that keep failing. */
+  /** The failures without a known cause, which decide whether free numbers that keep failing are skipped. */
   failures: Failures | undefined
-  /** The state of the rule of feature level 6, which detects free numbers that keep failing. */
-  rollbacks: Rollbacks | undefined
   /**
    * The hash of the last confirmed document, if the sequence is chained (each document contains the hash of the
    * previous one).
@@ -179,11 +176,6 @@ export class Counter implements Row {
   readonly gaps: Gap[] = []
   /** How many numbers of the counter are in doubt. */
   inDoubt = 0
-  /**
-   * The position of this counter in the order in which this member loaded or created the counters. Below feature level
-   * 7, counters are put on hold in this order after a restore.
-   */
-  linkOrder = 0
   #tableKey: string | undefined
   dirtyAt = -1
   stored = false
@@ -225,7 +217,7 @@ export class Counter implements Row {
   }
 
   rowValue() {
-    const { last, heldFrom, jumpedFrom, hash, first, freeChangedMs, jumpGapsFrom, rollbacks } = this
+    const { last, heldFrom, jumpedFrom, hash, first, freeChangedMs, jumpGapsFrom } = this
     return {
       last,
       ...(heldFrom > 0 && { heldFrom }),
@@ -234,7 +226,6 @@ export class Counter implements Row {
       ...(first !== undefined && { first }),
       ...(freeChangedMs !== undefined && { freeChangedMs }),
       ...(jumpGapsFrom !== undefined && { jumpGapsFrom }),
-      ...(rollbacks !== undefined && { rollbacks: rollbacks.rowValue() }),
       ...(this.failing !== undefined && { failing: this.failing }),
       ...(this.failures !== undefined && { failures: this.failures.rowValue() }),
       ...(this.isStartSuspect && { isStartSuspect: true as boolean }),
@@ -262,7 +253,7 @@ export class Reservation extends Holding implements Row, Timed {
   readonly value: string
   /** The cluster time at which the reservation expires; -1 if it lasts as long as its owner. */
   readonly deadlineMs: number
-  /** The prefix with which the number was issued; undefined if it was issued below feature level 4. */
+  /** The prefix with which the number was issued; undefined if an earlier release stored the reservation without it. */
   prefix: string | undefined
   binding: Binding | undefined
   /**

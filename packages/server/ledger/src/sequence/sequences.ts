@@ -8,15 +8,6 @@ import { blocksNewCounters, type Core } from '../core.ts'
 import { Claims } from '../database/claims.ts'
 import { Databases } from '../database/databases.ts'
 import type { Session } from '../graph.ts'
-import {
-  CAPACITY_LEVEL,
-  GAP_DATE_LEVEL,
-  PADDED_LEVEL,
-  RECONCILE_LEVEL,
-  SCOPE_LEVEL,
-  SET_ASIDE_LEVEL,
-  STORED_NUMBER_LEVEL,
-} from '../levels.ts'
 import { REASON_LENGTH_MAX, SET_ASIDE_MAX } from '../limits.ts'
 import { isName, nameKey, nameOf, namespaceOf, withoutBlankEnds } from '../names.ts'
 import { Closures } from '../removal/closures.ts'
@@ -26,12 +17,11 @@ import { Authorization, type AuthorizedRange, type Unusable } from './authorized
 import { Bindings } from './bindings.ts'
 import { countBetween, isValue, successor } from './digits.ts'
 import { type DoubtCause, Doubts } from './doubts.ts'
-import { countFailure, type RollbackCause, setFailing } from './failing.ts'
+import { changeFailures, countFailure, type RollbackCause, setFailing } from './failing.ts'
 import type { Failure } from './failures.ts'
 import { leftOutMs, noteMove } from './gap-dates.ts'
 import { GapRecords } from './gap-records.ts'
 import { HeldCounters } from './held-counters.ts'
-import { guessFromFailure, isGuessedInUse, updateFailureRecords } from './pass-over.ts'
 import { isPeriod, periodOf } from './period.ts'
 import { checkPrefix, withPrefixKind } from './prefix.ts'
 import type { Reconciliation } from './reconciliation.ts'
@@ -68,10 +58,6 @@ interface CounterRequest {
 export class Sequences {
   readonly core: Core
   readonly table: SortedTable<Sequence>
-  /**
-   * The counters whose `rollbacks` field is set. Only the rule for failing numbers of feature level 6 sets that field.
-   */
-  readonly withRollbacks = new Set<Counter>()
   /** The counters whose `failing` field is set, which counts the rollbacks of their next number. */
   readonly withFailing = new Set<Counter>()
   /** The counters of all sequences, sorted by their full key. Restores, listings and background jobs use this table. */
@@ -88,11 +74,6 @@ export class Sequences {
   readonly reconciliations: SortedTable<Reconciliation>
   /** The ranges of numbers that the tax authority has authorized, by the key of their counter. */
   readonly authorized: SortedTable<Authorization>
-  /**
-   * Maps the id of each test copy of a database to one test namespace. Requests are checked against this map only below
-   * feature level 8, because its content may differ after a restart.
-   */
-  readonly testDatabases = new Map<number, string>()
   readonly testCopies: TestCopies
   readonly doubts: Doubts
   readonly suspects: Suspects
@@ -107,7 +88,6 @@ export class Sequences {
    * the previous request.
    */
   #lastScope = { company: '', branch: '', period: '', key: '\0\0' }
-  #linked = 0
 
   constructor(core: Core) {
     this.core = core
@@ -148,12 +128,10 @@ export class Sequences {
     const sequence = this.table.get(sequenceKey)
     if (spec !== undefined) {
       const bad =
-        sequence === undefined
-          ? (checkSpec(spec) ?? checkPrefix(this.core, spec))
-          : checkSameForm(sequence.spec, spec)
+        sequence === undefined ? (checkSpec(spec) ?? checkPrefix(spec)) : checkSameForm(sequence.spec, spec)
       if (bad !== undefined) return bad
     }
-    const inForce = sequence?.spec ?? (spec && withPrefixKind(this.core, spec))
+    const inForce = sequence?.spec ?? (spec && withPrefixKind(spec))
     if (inForce === undefined) return this.unknown(session.namespace, name)
     const period = this.period(inForce, given)
     const scopeKey = this.scopeKeyOf(sequence, scope, period)
@@ -194,7 +172,7 @@ export class Sequences {
     period: string,
   ): string {
     const key = this.#spelledKey(sequence, scope, period)
-    if (sequence === undefined || sequence.padded.size === 0 || this.core.level < PADDED_LEVEL) return key
+    if (sequence === undefined || sequence.padded.size === 0) return key
     const { counters, padded } = sequence
     return counters.has(key) ? key : (padded.get(key)?.find((other) => counters.has(other)) ?? key)
   }
@@ -209,7 +187,7 @@ export class Sequences {
     const key = `${company}\0${branch}\0${period}`
     const [plainCompany, plainBranch] = [withoutBlankEnds(company), withoutBlankEnds(branch)]
     if (plainCompany !== company || plainBranch !== branch) {
-      const isKept = this.core.level < SCOPE_LEVEL || sequence?.counters.has(key) === true
+      const isKept = sequence?.counters.has(key) === true
       return isKept ? key : `${plainCompany}\0${plainBranch}\0${period}`
     }
     this.#lastScope = { company, branch, period, key }
@@ -222,7 +200,7 @@ export class Sequences {
    * earlier version created for such a period stays in use.
    */
   #checkPeriod(given: string, { reset, utcOffsetMinutes }: SequenceSpec): Refusal | undefined {
-    if (this.core.level < SCOPE_LEVEL || isPeriod(given, reset)) return undefined
+    if (isPeriod(given, reset)) return undefined
     const now = periodOf(this.core.wallMs, utcOffsetMinutes, reset)
     const expected = reset === 'never' ? expect('noPeriod') : expect('periodForm', { reset, example: now })
     return invalid('scope.period', given, expected)
@@ -279,16 +257,13 @@ export class Sequences {
     return false
   }
 
-  /**
-   * Returns a refusal if the limit on numbers in doubt is reached. The limit applies to each namespace, or to the whole
-   * cluster below feature level 7.
-   */
+  /** Returns a refusal if the limit on numbers in doubt is reached. The limit applies to each namespace. */
   checkDoubts({ account, namespace }: Session, withBound: boolean): Refusal | undefined {
     const { core, doubts, bound } = this
     const { doubtsMax: max } = core.limits
     if (doubts.size + (withBound ? bound.size : 0) < max) return undefined
     const own = doubts.countIn(namespace) + (withBound ? account!.boundCount : 0)
-    return core.level >= CAPACITY_LEVEL && own < max ? undefined : refuse('doubtsExceeded', { max })
+    return own < max ? undefined : refuse('doubtsExceeded', { max })
   }
 
   /**
@@ -354,15 +329,13 @@ export class Sequences {
   }
 
   define(key: string, spec: SequenceSpec): Sequence {
-    const sequence = new Sequence(key, withPrefixKind(this.core, spec))
+    const sequence = new Sequence(key, withPrefixKind(spec))
     this.table.set(key, sequence)
     this.core.rows.mark(sequence)
     return sequence
   }
 
   linkCounter(counter: Counter): void {
-    this.#linked += 1
-    counter.linkOrder = this.#linked
     counter.sequence.addCounter(counter)
     this.counters.set(counter.key, counter)
   }
@@ -385,15 +358,6 @@ export class Sequences {
     this.core.rows.remove(counter)
   }
 
-  /**
-   * Registers `namespace` as a test namespace for a copy of a database. Call it when a sequence of the namespace gets
-   * its `testDatabase`.
-   */
-  noteTestCopy(database: number, namespace: string): void {
-    this.testDatabases.set(database, namespace)
-    this.testCopies.add(database, namespace)
-  }
-
   addFree(counter: Counter, value: string): void {
     counter.free.add(value)
     this.irregular.add(counter)
@@ -413,8 +377,7 @@ export class Sequences {
       this.linkCounter(counter)
       this.hold(counter, heldFrom)
     }
-    if (this.core.level >= GAP_DATE_LEVEL && sequence.spec.kind === 'gapless')
-      noteMove(counter, this.core.wallMs)
+    if (sequence.spec.kind === 'gapless') noteMove(counter, this.core.wallMs)
     counter.last = value
     counter.jumpedFrom = undefined
     counter.jumpGapsFrom = undefined
@@ -430,17 +393,16 @@ export class Sequences {
    * Stores the first number of a counter that `moveTo` has just created. Call it after `moveTo`, with the same `place`.
    */
   noteFirst(place: CounterLookup, counter: Counter, first: string | undefined): void {
-    if (place.counter === undefined && this.core.level >= RECONCILE_LEVEL) counter.first = first
+    if (place.counter === undefined) counter.first = first
   }
 
   noteFreeChanged(counter: Counter): void {
-    if (this.core.level < RECONCILE_LEVEL) return
     counter.freeChangedMs = this.core.wallMs
     this.core.rows.mark(counter)
   }
 
-  #forgetRollbacks(counter: Counter, from: string, to: string): void {
-    updateFailureRecords(this, counter, (memory) => memory.forget(from, to))
+  #forgetFailures(counter: Counter, from: string, to: string): void {
+    if (counter.failures !== undefined) changeFailures(this, counter, (all) => all.forget(from, to))
     const { failing } = counter
     if (failing !== undefined && from <= failing.value && failing.value <= to) setFailing(this, counter)
   }
@@ -503,7 +465,7 @@ export class Sequences {
     const { counter, value } = reservation
     this.endReservation(reservation)
     this.doubts.add(reservation, cause)
-    this.#forgetRollbacks(counter, value, value)
+    this.#forgetFailures(counter, value, value)
     const { namespace, id } = by.session
     const document = 'document' in cause ? cause.document : ''
     this.core.emitReason(
@@ -535,12 +497,11 @@ export class Sequences {
       this.doubt(reservation, { binding, failures: reservation.failures }, owner)
       return
     }
-    const first = isLost && this.core.level >= SET_ASIDE_LEVEL ? 0 : undefined
+    const first = isLost ? 0 : undefined
     const failures = reservation.failures === undefined ? first : reservation.failures + 1
     const failure = isLost ? 'lost' : rollback
-    const isGuessing = this.core.level < STORED_NUMBER_LEVEL
-    const isStored = !isGuessing && cause === 'numberStored' && counter.inDoubt < SET_ASIDE_MAX
-    if (isStored || reservation.isInUse || isGuessedInUse(this, reservation, failure, failures)) {
+    const isStored = cause === 'numberStored' && counter.inDoubt < SET_ASIDE_MAX
+    if (isStored || reservation.isInUse || counter.failures?.isInUse(value)) {
       this.doubt(reservation, { isSetAside: true }, owner)
       return
     }
@@ -548,8 +509,7 @@ export class Sequences {
     this.addFree(counter, value)
     this.noteFreeChanged(counter)
     if (failures !== undefined) this.suspects.add(counter.key, value, failures)
-    if (isGuessing) guessFromFailure(this, reservation, failure, failures)
-    else countFailure(this, reservation, failure, failures, cause)
+    countFailure(this, reservation, failure, failures, cause)
     this.core.emitReason(
       'sequence.returned',
       owner.session.namespace,
@@ -621,18 +581,17 @@ export class Sequences {
     const { from, to, kind, reason, numbers, wasConfirmed } = gap
     const count = toSafeCount(numbers)
     const name = nameOf(counter.sequence.key)
-    const { wallMs: recordedMs, level } = this.core
-    const wallMs =
-      level < GAP_DATE_LEVEL || gap.isUsed
-        ? recordedMs
-        : Math.max(
-            0,
-            Math.min(
-              recordedMs,
-              gap.sinceMs ?? recordedMs,
-              leftOutMs(counter, from, this.authorized.get(counter.key)),
-            ),
-          )
+    const { wallMs: recordedMs } = this.core
+    const wallMs = gap.isUsed
+      ? recordedMs
+      : Math.max(
+          0,
+          Math.min(
+            recordedMs,
+            gap.sinceMs ?? recordedMs,
+            leftOutMs(counter, from, this.authorized.get(counter.key)),
+          ),
+        )
     const entry = new Gap(counter.key, this.core.nextOrder(), {
       name,
       scope: scopeOf(counter),
@@ -649,7 +608,7 @@ export class Sequences {
       ...(wallMs < recordedMs && { recordedMs }),
     })
     this.gaps.add(counter, entry)
-    this.#forgetRollbacks(counter, from, to)
+    this.#forgetFailures(counter, from, to)
     this.suspects.forget(counter.key, from, to)
     this.databases.forget(counter, { from, to })
     const value = from === to ? from : `${from}..${to}`
@@ -677,8 +636,7 @@ export function nextNew(counter: Counter | undefined, spec: SequenceSpec): strin
  * numbers that keep failing are skipped between their retries, unless the counter has run out of new numbers.
  */
 export function nextFree(counter: Counter | undefined): string | undefined {
-  if (counter === undefined || (counter.failures ?? counter.rollbacks) === undefined)
-    return counter?.free.first()
+  if (counter?.failures === undefined) return counter?.free.first()
   const { free, last, sequence } = counter
   const hasNew = successor(last, sequence.spec.digits) !== undefined
   return nextFreeIn(counter, '', last) ?? (hasNew ? undefined : free.first())
@@ -686,16 +644,16 @@ export function nextFree(counter: Counter | undefined): string | undefined {
 
 /**
  * Returns the free (returned) number in `from`..`to` that the next reservation gets; undefined if it should get a
- * larger number. Free numbers that keep failing are skipped between their retries. From feature level 7 on, a chained
- * sequence skips none, because it must keep its order.
+ * larger number. Free numbers that keep failing are skipped between their retries. A chained sequence skips none,
+ * because it must keep its order.
  */
 export function nextFreeIn(
-  { free, failures, rollbacks, sequence }: Counter,
+  { free, failures, sequence }: Counter,
   from: string,
   to: string,
 ): string | undefined {
   if (failures !== undefined && !sequence.isChained) return failures.nextIn(from, to)
-  return free.firstIn(from, to, rollbacks?.passedOver())
+  return free.firstIn(from, to)
 }
 
 export function scopeOf({ scopeKey }: Pick<Counter, 'scopeKey'>): {

@@ -1,4 +1,3 @@
-import { EVIDENCE_LEVEL, STORED_NUMBER_LEVEL, TRIAL_LEVEL } from '../levels.ts'
 import { namespaceOf } from '../names.ts'
 import type { SessionCommand } from '../operation.ts'
 import { refuse } from '../result.ts'
@@ -23,10 +22,10 @@ export const sequenceSet: SessionCommand<'sequence.set', CounterLookup> = {
     if (committed !== undefined && value < committed)
       return refuse('backwards', { name, last: committed, value, committed })
     const last = place.counter?.last
-    const isFree = sequences.core.level >= TRIAL_LEVEL && place.counter?.free.has(value) === true
+    const isFree = place.counter?.free.has(value) === true
     // An administrator may set the counter to a number that is currently reserved, in order to get past a number that
     // keeps failing. A job queue that retries the failing number keeps it reserved most of the time.
-    const isReserved = sequences.core.level >= STORED_NUMBER_LEVEL && place.counter?.reserved.has(value)
+    const isReserved = place.counter?.reserved.has(value)
     return last !== undefined && value < last && !isFree && !isReserved
       ? refuse('backwards', { name, last, value })
       : place
@@ -53,7 +52,7 @@ export const sequenceSet: SessionCommand<'sequence.set', CounterLookup> = {
  * Returns true if `value` is the number that a client reported as committed after a restore, and the counter is active
  * and already past it. Setting the counter to that value then only clears the client's report.
  */
-function isPassedClaim({ core, claims }: Sequences, { counter }: CounterLookup, value: string): boolean {
-  if (core.level < EVIDENCE_LEVEL || counter?.heldFrom !== 0 || value >= counter.last) return false
+function isPassedClaim({ claims }: Sequences, { counter }: CounterLookup, value: string): boolean {
+  if (counter?.heldFrom !== 0 || value >= counter.last) return false
   return claims.largestOf(namespaceOf(counter.key), counter.tableKey) === value
 }

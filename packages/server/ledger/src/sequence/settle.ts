@@ -1,7 +1,6 @@
 import { expect } from '@tranca/messages'
 import type { RequestOf } from '@tranca/protocol'
 import type { Session } from '../graph.ts'
-import { RECONCILE_LEVEL } from '../levels.ts'
 import { isOwner, OWNER_EXPECTED } from '../names.ts'
 import { type Found, invalid, type Refusal, refuse } from '../result.ts'
 import { Doubt } from './doubts.ts'
@@ -85,7 +84,7 @@ export function recordSettlement(
     owner,
     wallMs: sequences.core.wallMs,
     evidence,
-    laterId: sequences.core.level < RECONCILE_LEVEL ? undefined : sequences.core.order + 1,
+    laterId: sequences.core.order + 1,
   })
 }
 

@@ -23,8 +23,8 @@ export interface Settlement {
    */
   readonly evidence: string
   /**
-   * All reservations with this id or a larger one were made after this settlement. It is undefined below feature level
-   * 5.
+   * All reservations with this id or a larger one were made after this settlement. It is undefined in rows that earlier
+   * releases wrote.
    */
   readonly laterId: number | undefined
 }
@@ -111,10 +111,6 @@ export class Settlements {
       block.add({ id: order, counter, value: text, end, session, client, owner, wallMs, evidence, laterId })
     }
     this.#blocks.push(block)
-  }
-
-  clear(): void {
-    while (this.#blocks.length > 0) this.#forgetFirst()
   }
 
   #forgetFirst(): void {

@@ -5,10 +5,7 @@ import type { Core } from '../core.ts'
 import { namespaceOf } from '../names.ts'
 import type { Row, RowKey } from '../rows.ts'
 
-/**
- * A free number whose holder was lost may be skipped after this many later holders have failed to use it. Below feature
- * level 7, the number is set aside (put in doubt) instead.
- */
+/** A free number whose holder was lost may be skipped after this many later holders have failed to use it. */
 export const FAILURES_MAX = 3
 
 /**

@@ -1,6 +1,5 @@
 import { strict as assert } from 'node:assert'
 import type { GapRecord, SequenceSpec } from '../contract.ts'
-import { Rollbacks, rollbacksField } from '../frozen/rollbacks.ts'
 import { nameKey, namespaceOf } from '../names.ts'
 import {
   count,
@@ -66,7 +65,7 @@ export const sequenceTable: Table<'q', SequenceRow> = {
       sequence.pastPrefixes = value.pastPrefixes ?? []
       sequence.ignored = value.ignored
       sequence.testDatabase = value.testDatabase
-      if (value.testDatabase !== undefined) sequences.noteTestCopy(value.testDatabase, namespaceOf(key))
+      if (value.testDatabase !== undefined) sequences.testCopies.add(value.testDatabase, namespaceOf(key))
       sequences.table.set(key, sequence)
     }
   },
@@ -80,7 +79,6 @@ const counterShape = rowOf({
   first: optional(text),
   freeChangedMs: optional(ms),
   jumpGapsFrom: optional(count),
-  rollbacks: optional(rollbacksField),
   failing: optional(failingField),
   failures: optional(failuresField),
   isStartSuspect: optional(flag),
@@ -111,8 +109,6 @@ export const counterTable: Table<'c', CounterRow> = {
       counter.monthEnds = value.monthEnds
       counter.freeChangedMs = value.freeChangedMs
       counter.jumpGapsFrom = value.jumpGapsFrom
-      counter.rollbacks = value.rollbacks && new Rollbacks(value.rollbacks)
-      if (counter.rollbacks !== undefined) sequences.withRollbacks.add(counter)
       counter.failures = value.failures && new Failures(counter, value.failures)
       counter.failing = value.failing
       if (counter.failing !== undefined) sequences.withFailing.add(counter)

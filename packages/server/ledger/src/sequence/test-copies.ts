@@ -20,6 +20,7 @@ export class TestCopies {
     this.#sequences = sequences
   }
 
+  /** Call this method when a sequence of the namespace gets its `testDatabase`. */
   add(database: number, namespace: string): void {
     this.#candidates.set(database, (this.#candidates.get(database) ?? new Set<string>()).add(namespace))
   }
@@ -31,6 +32,13 @@ export class TestCopies {
     for (const namespace of candidates) if (!this.#has(namespace, database)) candidates.delete(namespace)
     if (candidates.size === 0) this.#candidates.delete(database)
     return [...candidates].sort(byCodeUnits)
+  }
+
+  /** Returns true if the namespace uses a test copy of any database. */
+  isTestNamespace(namespace: string): boolean {
+    return this.#candidates
+      .entries()
+      .some(([database, candidates]) => candidates.has(namespace) && this.#has(namespace, database))
   }
 
   #has(namespace: string, database: number): boolean {

@@ -11,6 +11,12 @@ import { withExpectedText } from '../stored-result.ts'
 const ANSWER_BYTES = 200
 
 /**
+ * The request hash of the stored answers and waiting requests that the first release wrote, which stored no hashes.
+ * Real hashes have 31 bits, so none equals it. With this value, any request with the same id counts as a retry.
+ */
+export const UNKNOWN_BODY = 2 ** 31
+
+/**
  * The stored answer to a request, kept for retries until the client acknowledges it. In a session without a connection,
  * it expires instead. Its row is `a/<session>/<id>`.
  */

@@ -1,4 +1,3 @@
-import { MIN_LIFE_LEVEL } from '../levels.ts'
 import type { OpeningCommand } from '../operation.ts'
 import { findOrOpen } from './open.ts'
 
@@ -11,7 +10,7 @@ export const sessionBegin: OpeningCommand<'session.begin'> = (state, operation) 
   const value = { session: found.id, ttlMs: found.ttlMs }
   const { core } = state
   const { minLifeMs } = operation
-  if (minLifeMs === undefined || core.level < MIN_LIFE_LEVEL) return { ok: true, value }
+  if (minLifeMs === undefined) return { ok: true, value }
   // Set the end of the session's minimum life only once, so that a retry of the request does not extend it.
   found.livesUntilMs ||= core.timeMs + minLifeMs
   core.rows.mark(found)

@@ -1,5 +1,4 @@
 import type { Namespace } from '../capacity/namespace.ts'
-import { LEASES_APART_LEVEL } from '../levels.ts'
 
 /**
  * Returns true if the session exists only for a lock lease: a lock that is held for a fixed time, even if its process
@@ -17,13 +16,14 @@ export function isLeaseSession({
 
 /**
  * Returns the two session counts of a namespace. The limit `sessionsMax` applies to each count separately. `programs`
- * counts ordinary sessions, and `leases` counts those that only hold a lock or licenses for a fixed time. Below feature
- * level 9, both are the number of all sessions in the namespace.
+ * counts ordinary sessions, and `leases` counts those that only hold a lock or licenses for a fixed time.
  */
-export function sessionCountsOf(
-  level: number,
-  { sessionCount = 0, leaseCount = 0 }: Partial<Pick<Namespace, 'sessionCount' | 'leaseCount'>> = {},
-): { readonly programs: number; readonly leases: number } {
-  if (level < LEASES_APART_LEVEL) return { programs: sessionCount, leases: sessionCount }
+export function sessionCountsOf({
+  sessionCount = 0,
+  leaseCount = 0,
+}: Partial<Pick<Namespace, 'sessionCount' | 'leaseCount'>> = {}): {
+  readonly programs: number
+  readonly leases: number
+} {
   return { programs: sessionCount - leaseCount, leases: leaseCount }
 }

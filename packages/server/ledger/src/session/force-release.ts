@@ -1,6 +1,5 @@
 import type { RequestOf } from '@tranca/protocol'
 import type { Holding, Resource } from '../graph.ts'
-import { INCIDENT_LEVEL } from '../levels.ts'
 import { nameKey } from '../names.ts'
 import type { SessionCommand } from '../operation.ts'
 import { type Found, refuse } from '../result.ts'
@@ -35,7 +34,7 @@ export const holdingForceRelease: SessionCommand<'holding.forceRelease', Looked>
       // here on.
       if (holding.isWaitedFor) state.waiters.suspect(owner)
       state.core.emitReason('holding.taken', namespace, name, id, owner.name, kind, reason)
-      const user = state.core.level >= INCIDENT_LEVEL && owner.name !== '' ? ` [${owner.name}]` : ''
+      const user = owner.name !== '' ? ` [${owner.name}]` : ''
       state.history.write('holding.taken', {
         name,
         by: session.who,

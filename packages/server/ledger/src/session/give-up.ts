@@ -1,7 +1,6 @@
 import type { CodeHold } from '../code/codes.ts'
 import type { Holding, Session } from '../graph.ts'
 import { heavyStepMax, type Step } from '../job/step.ts'
-import { CAPACITY_LEVEL } from '../levels.ts'
 import type { Grant } from '../license/grant.ts'
 import type { EndReason } from '../license/grants.ts'
 import type { LockHold } from '../lock/lock.ts'
@@ -28,16 +27,8 @@ interface Ending {
  * Ends a session and releases what it holds. If the session holds very much, a background job releases the holdings.
  */
 export function endSession(state: State, session: Session, ending: Ending): void {
-  const { level, limits, jobs } = state.core
-  if (
-    endAndReleaseUpTo(
-      state,
-      session,
-      ending,
-      level >= CAPACITY_LEVEL ? limits.stepMax : Number.POSITIVE_INFINITY,
-    )
-  )
-    return
+  const { limits, jobs } = state.core
+  if (endAndReleaseUpTo(state, session, ending, limits.stepMax)) return
   jobs.add({ kind: 'endSession', session: session.id, delayMs: ending.delayMs, reason: ending.reason })
 }
 
@@ -46,8 +37,8 @@ export function endSession(state: State, session: Session, ending: Ending): void
  * configured safety pause (the lock-delay).
  */
 export function endAllSessions(state: State, onEnded: (session: Session) => void): void {
-  const { level, limits, jobs } = state.core
-  let left = level >= CAPACITY_LEVEL ? limits.stepMax : Number.POSITIVE_INFINITY
+  const { limits, jobs } = state.core
+  let left = limits.stepMax
   let upTo = 0
   for (const session of [...state.sessions.table.values()]) {
     const waits = refuse('sessionUnknown', { session: session.id })

@@ -1,6 +1,5 @@
 import type { Core } from '../core.ts'
 import { type Session, waitersOf } from '../graph.ts'
-import { LONGEST_LEASE_LEVEL } from '../levels.ts'
 import { OwnerLease } from './owner-lease.ts'
 
 /** The time within which a caller without a connection must repeat a request that waits without a time limit. */
@@ -11,8 +10,8 @@ const LEASE_BYTES = 250
  * Starts or renews the lease of an owner. An owner whose lease runs out is released. The function does nothing if the
  * owner has no lease and asks for none.
  *
- * @param asked.leaseMs the duration of the lease; 0 keeps the previous duration. From feature level 8 on, a lease is
- *   not shortened while the owner holds or waits for something.
+ * @param asked.leaseMs the duration of the lease; 0 keeps the previous duration. A lease is not shortened while the
+ *   owner holds or waits for something.
  * @param asked.waitMs how long the owner's request may wait, which is added to the lease; -1 if the wait has no time
  *   limit
  */
@@ -24,7 +23,7 @@ export function renewLease(
 ): void {
   const known = session.leases.get(owner)
   const knownMs = known?.leaseMs ?? 0
-  const isReliedOn = core.level >= LONGEST_LEASE_LEVEL && session.owners.get(owner) !== undefined
+  const isReliedOn = session.owners.get(owner) !== undefined
   const leaseMs = isReliedOn ? Math.max(asked.leaseMs, knownMs) : asked.leaseMs || knownMs
   if (leaseMs === 0) return
   const againMs = core.timeMs + REPEAT_WAIT_WITHIN_MS

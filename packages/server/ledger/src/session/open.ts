@@ -1,7 +1,6 @@
 import { expect } from '@tranca/messages'
 import type { RequestOf } from '@tranca/protocol'
 import { Session } from '../graph.ts'
-import { CAPACITY_LEVEL } from '../levels.ts'
 import {
   CODES_MAX_MAX,
   LOCK_DELAY_MS_MAX,
@@ -54,9 +53,9 @@ export function findOrOpen(
   if (known !== undefined) return checkSameSettings(known, { ...operation, detached }) ?? known
   const { sessionsMax } = core.limits
   const { namespace, client, installation, ttlMs, lockDelayMs, codesMax } = operation
-  const { programs, leases } = sessionCountsOf(core.level, core.namespaces.byName.get(namespace))
+  const { programs, leases } = sessionCountsOf(core.namespaces.byName.get(namespace))
   const isLease = isLeaseSession({ detached, client })
-  const count = core.level < CAPACITY_LEVEL ? sessions.table.size : isLease ? leases : programs
+  const count = isLease ? leases : programs
   if (count >= sessionsMax) return refuse('sessionsExceeded', { max: sessionsMax })
   // Exempt a program's session from the memory limit while nearly all of the namespace's sessions are lock leases.
   // Otherwise leases alone could keep all programs from connecting.

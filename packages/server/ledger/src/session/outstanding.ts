@@ -7,8 +7,8 @@ import { BLOCK_SIZE } from '../id-map.ts'
 import { type Refusal, refuse } from '../result.ts'
 
 /**
- * The commands with which a session keeps or finishes what it already has. From feature level 8 on, a session that
- * holds or waits for something may send them even when the memory for requests is full.
+ * The commands with which a session keeps or finishes what it already has. A session that holds or waits for something
+ * may send them even when the memory for requests is full.
  */
 const finishingCommands: ReadonlySet<string> = new Set<CommandName>([
   'code.release',
@@ -41,15 +41,13 @@ export function checkOutstanding(
   if (outstanding >= max) return refuse('tooManyOutstanding', { max })
   const full = namespaces.check(session.namespace, 'requests')
   if (full === undefined) return undefined
-  if (namespaces.isJudgedByLeader) {
-    const { op } = operation
-    if (op === 'session.close' || op === 'session.renew' || op === 'seat.release') return undefined
-    if (finishingCommands.has(op) && session.owners.size > 0) return undefined
-    // The memory for requests is full, so refuse new grants to a session without a connection, however few stored
-    // answers it has. Such sessions never acknowledge answers, so many of them with a few answers each can fill the
-    // memory.
-    if (call !== undefined && (grantingOperations.has(op) || licenseCommands.has(op))) return full
-  }
+  const { op } = operation
+  if (op === 'session.close' || op === 'session.renew' || op === 'seat.release') return undefined
+  if (finishingCommands.has(op) && session.owners.size > 0) return undefined
+  // The memory for requests is full, so refuse new grants to a session without a connection, however few stored
+  // answers it has. Such sessions never acknowledge answers, so many of them with a few answers each can fill the
+  // memory.
+  if (call !== undefined && (grantingOperations.has(op) || licenseCommands.has(op))) return full
   // The namespace's memory for requests is full, so the command is refused if the session has many stored answers and
   // waiting requests. Count the waiting requests only if the new command may wait too. They must not block a command
   // such as a release, which ends waits.

@@ -1,6 +1,5 @@
 import { type Holding, type Session, waitersOf } from '../graph.ts'
 import { heavyStepMax, type Step } from '../job/step.ts'
-import { CAPACITY_LEVEL } from '../levels.ts'
 import type { SessionCommand } from '../operation.ts'
 import { READY, refuse } from '../result.ts'
 import type { State } from '../state.ts'
@@ -27,13 +26,13 @@ export const ownerRelease: SessionCommand<'owner.release'> = {
 export function releaseOwner(state: State, session: Session, name: string): number {
   const owner = session.owners.get(name)
   const lease = session.leases.get(name)
-  const { level, limits, jobs, order } = state.core
+  const { limits, jobs, order } = state.core
   let numbers = 0
   for (let each = owner?.firstHolding; each !== undefined; each = each.nextOfOwner)
     if (each.kind === 'reservation') numbers += 1
   // If the owner has very many reserved numbers, leave them to a background job. Other holdings are never left to a
   // job, because the next owner with the same name would treat a leftover lock as its own.
-  const later = level >= CAPACITY_LEVEL && numbers > limits.stepMax ? numbers : 0
+  const later = numbers > limits.stepMax ? numbers : 0
   const holdings: Holding[] = []
   for (let each = owner?.firstHolding; each !== undefined; each = each.nextOfOwner)
     if (later === 0 || each.kind !== 'reservation') holdings.push(each)

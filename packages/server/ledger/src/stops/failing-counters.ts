@@ -1,5 +1,5 @@
-import { FAILING_AFTER } from '../frozen/rollbacks.ts'
 import { failingOf } from '../sequence/failing.ts'
+import { FAILING_AFTER } from '../sequence/failures.ts'
 import type { Counter } from '../sequence/sequence.ts'
 
 // This file decides when the leader reports a counter as failing, because its next number is rolled back again and
@@ -19,8 +19,7 @@ const FAILING_MS = 86_400_000
 /** Returns true if the counter's next number has recently been rolled back again and again, for any cause. */
 export function isFailing(counter: Counter, wallMs: number): boolean {
   const isRepeated =
-    (failingOf(counter)?.rollbacks ?? 0) >= FAILING_AFTER ||
-    (counter.failures ?? counter.rollbacks)?.isFailing === true
+    (failingOf(counter)?.rollbacks ?? 0) >= FAILING_AFTER || counter.failures?.isFailing === true
   return (isRepeated && isRecent(counter, wallMs)) || isStuck(counter, wallMs)
 }
 

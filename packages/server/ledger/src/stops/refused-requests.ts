@@ -127,7 +127,7 @@ export function isForTests(
   installation = licenses.installationOf(namespace, 'production'),
 ): boolean {
   if (installation !== 'production' && installation !== licenses.catalog.soleInstallation) return true
-  return [...sequences.testDatabases.values()].includes(namespace)
+  return sequences.testCopies.isTestNamespace(namespace)
 }
 
 /**

@@ -1,7 +1,6 @@
 import type { ResultOf } from '@tranca/protocol'
 import type { Namespace } from '../capacity/namespace.ts'
 import type { LicenseTried } from '../contract.ts'
-import { CAPACITY_LEVEL } from '../levels.ts'
 import { hasLeaseEnded } from '../license/site-leases.ts'
 import { nameOf, namespaceOf } from '../names.ts'
 import { endOfPeriodMs } from '../sequence/period.ts'
@@ -158,14 +157,13 @@ function failingStops(state: State, wallMs: number): Stop[] {
 }
 
 function limitStops({ codes, core, licenses, locks, semaphores, sessions }: State): Stop[] {
-  const { limits, level, namespaces } = core
+  const { limits, namespaces } = core
   const tables = [locks.table, codes.table, semaphores.table]
   const isReached = (max: number, total: number, countIn: (namespace: Namespace) => number) =>
-    total >= max &&
-    (level < CAPACITY_LEVEL || [...namespaces.byName.values()].some((one) => countIn(one) >= max))
+    total >= max && [...namespaces.byName.values()].some((one) => countIn(one) >= max)
   const services = ['numbers', 'locks', ...(licenses.validity.key ? ['licenses'] : [])]
   const isFullOf = (kind: 'programs' | 'leases') =>
-    isReached(limits.sessionsMax, sessions.table.size, (one) => sessionCountsOf(level, one)[kind])
+    isReached(limits.sessionsMax, sessions.table.size, (one) => sessionCountsOf(one)[kind])
   const withoutSessions = isFullOf('programs') ? services : isFullOf('leases') ? ['locks'] : []
   const lacksMemory = [...namespaces.byName.values()].some(({ name, bytes }) =>
     (['locks', 'codes'] as const).some((kind) => bytes[kind] > 0 && namespaces.check(name, kind)),

@@ -1,5 +1,4 @@
 import { expect } from '@tranca/messages'
-import { TRAIL_LEVEL } from '../levels.ts'
 import { USERS_MAX } from '../limits.ts'
 import type { SessionCommand } from '../operation.ts'
 import { invalid, READY } from '../result.ts'
@@ -19,7 +18,7 @@ export const userSet: SessionCommand<'user.set'> = {
       : invalid('name', name, expect('peopleMax', { max: USERS_MAX }))
   },
 
-  take({ core, users, history }, session, { name, role, password, replaces }) {
+  take({ users, history }, session, { name, role, password, replaces }) {
     if (replaces !== undefined) {
       // Keep the stored role when users change their own password, so that the request cannot undo a role change that
       // an administrator has just made.
@@ -29,7 +28,7 @@ export const userSet: SessionCommand<'user.set'> = {
     }
     const added = !users.table.has(name)
     users.set(name, role, password)
-    const isReset = !added && password !== '' && core.level >= TRAIL_LEVEL
+    const isReset = !added && password !== ''
     history.write('user.set', { name, by: session.who, value: role, reason: isReset ? 'password' : '' })
     return { ok: true, value: { added } }
   },

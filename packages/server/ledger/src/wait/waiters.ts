@@ -2,7 +2,6 @@ import { strict as assert } from 'node:assert'
 import type { Core } from '../core.ts'
 import type { Owner, Resource, Session, Waiter, WaitQueue } from '../graph.ts'
 import type { Hardlocks } from '../hardlock/hardlocks.ts'
-import { INSIDE_LEVEL, PASSING_LEVEL } from '../levels.ts'
 import { type Refusal, type Result, refuse } from '../result.ts'
 import { StoredAnswer } from '../session/answer.ts'
 import { keepAnswer } from '../session/kept-answers.ts'
@@ -69,7 +68,7 @@ export class Waiters {
     this.#applying = waiter
     if (!this.#search.canClose(waiter.owner)) return
     this.#breakCycles(waiter.owner, waiter)
-    if (this.#core.level >= INSIDE_LEVEL) this.#passInAssumedCycles(waiter)
+    this.#passInAssumedCycles(waiter)
   }
 
   /**
@@ -152,12 +151,11 @@ export class Waiters {
   }
 
   #endAtTimeLimit(waiter: Waiter): void {
-    if (this.#core.level >= INSIDE_LEVEL)
-      this.#breakAssumedCycles(
-        waiter,
-        assumedKeeps(() => true),
-        true,
-      )
+    this.#breakAssumedCycles(
+      waiter,
+      assumedKeeps(() => true),
+      true,
+    )
     if (waiter.gone) return
     this.refuse(waiter, this.#isBlockedByHardlock(waiter) ? refuse('noHardlock') : waiter.timeout())
   }
@@ -213,7 +211,7 @@ export class Waiters {
    * check-outs have a separate rule.
    */
   #isBlockedByHardlock(waiter: Waiter): boolean {
-    return this.#hardlocks.isOverForWaiters && !waiter.hasChoice
+    return this.#hardlocks.isOver && !waiter.hasChoice
   }
 
   /**
@@ -221,7 +219,7 @@ export class Waiters {
    * acknowledges it or, if the request has an idempotency key, until it expires.
    */
   remember(session: Session, id: number, body: number, result: Result, request = ''): void {
-    const stored = resultToStore(result, this.#core.level)
+    const stored = resultToStore(result)
     const answer = new StoredAnswer(session.id, id, {
       body,
       result: stored,
@@ -358,7 +356,7 @@ export class Waiters {
       const cycle = this.#search.find(owner, waiter, keeps)
       if (cycle === undefined) return
       const victim = choose(cycle.victim)
-      if (cycle.passer !== undefined && this.#core.level >= PASSING_LEVEL) this.#letPass(cycle.passer)
+      if (cycle.passer !== undefined) this.#letPass(cycle.passer)
       else this.refuse(victim, victim.deadlock(cycle.members))
       this.#grantAll()
     }

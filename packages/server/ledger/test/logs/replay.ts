@@ -30,7 +30,8 @@ export class Replay {
   trace = ''
   /** What the last entry was, and what it caused. */
   last = ''
-  readonly #build: Build
+  /** The code that decodes the entries, and that runs after a restart. */
+  build: Build
   #sent: unknown[] = []
   readonly #sink = {
     answer: (...answer: unknown[]) => void this.#sent.push(answer),
@@ -41,13 +42,13 @@ export class Replay {
   #timeMs = 0
 
   constructor(build: Build) {
-    this.#build = build
+    this.build = build
     this.ledger = new build.Ledger({ sink: this.#sink })
   }
 
   apply([passedMs, session, bytes]: Entry): Result | undefined {
     const { ledger } = this
-    const decoded = this.#build.protocol.decodeOperation(Buffer.from(bytes, 'hex'))
+    const decoded = this.build.protocol.decodeOperation(Buffer.from(bytes, 'hex'))
     if (decoded.kind !== 'duty' && decoded.kind !== 'command') throw new Error(`${bytes} is no command`)
     if (decoded.operation.op === 'leader.start') this.#term += 1
     this.#index += 1
@@ -71,9 +72,14 @@ export class Replay {
     return result
   }
 
+  /** Applies a duty that is no part of a recorded log. */
+  applyBytes(bytes: string): void {
+    this.apply([0, 0, bytes])
+  }
+
   /** The member starts again from its rows. */
   restart(): void {
     const rows = JSON.parse(JSON.stringify([...this.ledger.rows()]))
-    this.ledger = this.#build.Ledger.restore(rows, { sink: this.#sink })
+    this.ledger = this.build.Ledger.restore(rows, { sink: this.#sink })
   }
 }

@@ -4,7 +4,7 @@ import { Random } from '@tranca/tool'
 import type { RowEntry } from '../../src/index.ts'
 import { GAPLESS, granted, SCOPE } from '../kit.ts'
 import { keyBody } from '../license-kit.ts'
-import { actionsOfLevel7, beginLongWork, type Erp } from './level7.ts'
+import { beginLongWork, type Erp, rareActions } from './rare-actions.ts'
 import { Recorder } from './recorder.ts'
 import type { Build, Log } from './replay.ts'
 import { rowKindsIn, rowKindsOf } from './row-kinds.ts'
@@ -12,8 +12,6 @@ import { rowKindsIn, rowKindsOf } from './row-kinds.ts'
 const ENTRIES = 500
 const SEEDS = 16
 const SEEDS_MAX = 400
-/** The first level whose tables have marks. */
-const FIRST_LEVEL = 6
 const DAY_MS = 86_400_000
 const reason = 'compared with the documents'
 const spec = GAPLESS
@@ -32,16 +30,15 @@ const counterOf = (name: string) => ({ owner: 'u', name, scope: SCOPE })
 const numberOf = ({ name, value, id }: Drawn) => ({ ...counterOf(name), value, id })
 
 /**
- * Most logs have the level of the build, and two have the levels before it. Some kinds of rows are rare, or come only from an earlier
- * level, so further seeds are tried for those that are missing. `rows` are those after the last entry.
+ * Most logs have the level of the build, and two have the level before it. Some kinds of rows are rare, so further seeds are
+ * tried for those that are missing. `rows` are those after the last entry.
  */
 export function makeLogs(build: Build): { log: Log; rows: RowEntry[] }[] {
   const { featureLevel } = build.protocol
   const missing = new Set(rowKindsOf(featureLevel))
   const logs: { log: Log; rows: RowEntry[] }[] = []
   for (let seed = 0; seed < SEEDS || (missing.size > 0 && seed < SEEDS_MAX); seed++) {
-    const level =
-      featureLevel - (seed < SEEDS ? Math.max(0, 2 - seed) : seed % (featureLevel - FIRST_LEVEL + 1))
+    const level = featureLevel - Number(seed < 2)
     const recorder = new Recorder(build)
     new Workload(build, recorder, seed).run(level)
     const { trace, digest, ledger } = recorder.replay
@@ -95,13 +92,13 @@ class Workload {
       [3, () => this.#loseSession()],
       [1, () => this.#log.duty({ op: 'leader.start', node: 1, nonce: `c${random.below(10)}` })],
       [10, () => this.#log.pass(random.chance(0.04) ? 35 * DAY_MS : random.pick([2_000, 2_000, 400_000]))],
-      ...(level >= 7 ? actionsOfLevel7(erp) : []),
+      ...rareActions(erp),
     ]
     const weighted = actions.flatMap(([weight, act]) => Array.from({ length: weight }, () => act))
     while (this.#log.entries.length < ENTRIES) random.pick(weighted)()
     // The log ends while a number keeps failing.
     this.#failRepeatedly('import', 8)
-    if (level >= 7 && random.chance(0.25)) beginLongWork(erp)
+    if (random.chance(0.25)) beginLongWork(erp)
   }
 
   #install(level: number): void {
@@ -203,7 +200,8 @@ class Workload {
         cause === 'import'
           ? imported.some(({ value }) => value === number.value)
           : cause === 'outage' || turn < 6 || turn % 2 === 0
-      if (fails) this.#ask('sequence.rollback', numberOf(number))
+      const evidence = cause === 'outage' ? 'notCommitted' : 'duplicateKey'
+      if (fails) this.#ask('sequence.rollback', { ...numberOf(number), evidence })
       else this.#commit([number])
     }
   }

@@ -32,8 +32,9 @@ export const mutants: readonly Mutant[] = [
     id: 'accept-dismisses-committed-number',
     bug: 'a repeated acceptance of a database lets a committed number be issued again',
     file: `${src}/database/accept.ts`,
-    find: 'core.level < DISMISSAL_LEVEL',
-    replace: 'core.level <= DISMISSAL_LEVEL',
+    find: 'if (only === undefined) databases.accept(database)',
+    replace: `if (only === undefined) databases.accept(database)
+      for (const claimed of sequences.claims.of(namespace, id)) sequences.claims.dismiss(claimed, claimed.largest!)`,
     catchers: ['table:ledger/committed'],
   },
   {
@@ -702,8 +703,8 @@ export const mutants: readonly Mutant[] = [
     id: 'removed-member-returns',
     bug: 'a late word of its address brings a removed member back into the address book',
     file: `${src}/member/duties.ts`,
-    find: ' && members.removed(id) !== undefined',
-    replace: ' && id < 0',
+    find: 'members.removed(id) !== undefined',
+    replace: 'id < 0',
     catchers: ['table:ledger/sessions'],
   },
   {
@@ -774,8 +775,8 @@ export const mutants: readonly Mutant[] = [
     id: 'proof-of-another-leader',
     bug: 'the proof of one leader serves the next, which has no hardlock',
     file: `${src}/hardlock/hardlocks.ts`,
-    find: 'this.needsProofs && this.provedTerm !== this.#term',
-    replace: 'this.needsProofs && this.provedTerm === 0',
+    find: 'this.provedTerm !== this.#term',
+    replace: 'this.provedTerm === 0',
     catchers: ['table:ledger/hardlock'],
   },
   {
@@ -806,7 +807,7 @@ export const mutants: readonly Mutant[] = [
     id: 'locks-for-waiters-without-hardlock',
     bug: 'after the time of grace, whoever waits still gets locks',
     file: `${src}/wait/waiters.ts`,
-    find: 'this.#hardlocks.isOverForWaiters && !waiter.hasChoice',
+    find: 'this.#hardlocks.isOver && !waiter.hasChoice',
     replace: 'false',
     catchers: ['table:ledger/hardlock'],
   },

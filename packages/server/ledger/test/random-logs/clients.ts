@@ -34,6 +34,14 @@ export class Clients {
     this.#protocol = protocol
     this.#member = member
     this.#observe = observe
+    // The clients of the sessions in the member's first checkpoint go on too.
+    for (const [rowKey, json] of member.stored) {
+      if (!rowKey.startsWith('s/')) continue
+      const id = Number(rowKey.slice(2))
+      const { key, namespace, detached: isDetached = false, generation, lastId } = JSON.parse(json)
+      const secret = Buffer.from(key, 'hex')
+      this.#sessions.set(id, { id, key: secret, namespace, isDetached, generation, lastId, answered: [] })
+    }
   }
 
   /** The sessions that the ledger still has. */

@@ -2,7 +2,7 @@
 import { counterKey } from '@tranca/protocol'
 import type { Random } from '@tranca/tool'
 import type { Session } from './clients.ts'
-import { type Member, START_WALL_MS } from './member.ts'
+import type { Member } from './member.ts'
 import type { Fields } from './requests.ts'
 import { FAST_NAME, keyOf } from './vocabulary.ts'
 
@@ -74,13 +74,8 @@ const completions: Readonly<Record<string, Completion>> = {
   bundle: ({ parts }, situation) => ({
     parts: (parts as Fields[]).map((part) => completed(part.op as string, part, situation)),
   }),
-  'key.installed': (_, { random, member: { ledger, stored } }) => ({
-    body: keyOf(
-      random,
-      ledger.index,
-      START_WALL_MS + ledger.timeMs,
-      ![...stored.keys()].some((key) => key.startsWith('i/')),
-    ),
+  'key.installed': (_, { random, member: { ledger, stored, wallMs } }) => ({
+    body: keyOf(random, ledger.index, wallMs, ![...stored.keys()].some((key) => key.startsWith('i/'))),
     signature: '',
     keyId: '',
     successions: undefined,

@@ -2,11 +2,11 @@
 // operation is covered without a change here. If it never succeeds, add to `vocabulary.ts`, `completions.ts` or `stories.ts`.
 import type { Message } from '@tranca/protocol'
 import { Random } from '@tranca/tool'
-import type { Limits, Result } from '../../src/index.ts'
+import type { Limits, Result, RowEntry } from '../../src/index.ts'
 import type { Build } from '../logs/replay.ts'
 import { Clients, type Session } from './clients.ts'
 import { completed } from './completions.ts'
-import { type Entry, type Log, Member, type Outcome, START_WALL_MS } from './member.ts'
+import { type Entry, type Log, Member, type Outcome } from './member.ts'
 import { type Fact, type Fields, factOf, namesIn, requestOf, type Words } from './requests.ts'
 import { preludes, sequels } from './stories.ts'
 import { wordsOf } from './vocabulary.ts'
@@ -29,6 +29,8 @@ export interface Plan {
   readonly entries: number
   /** The log begins at this feature level, and is raised to that of the build after half of its entries. */
   readonly level: number
+  /** The state on which the log goes on, and the limits with which it was made. By default, the ledger is new. */
+  readonly start?: { readonly rows: readonly RowEntry[]; readonly limits?: Partial<Limits> }
   /** Commands that get more turns, because they have not succeeded yet. */
   readonly wanted?: ReadonlySet<string>
 }
@@ -84,23 +86,24 @@ export class Generator {
     this.#plan = plan
     const random = new Random(plan.seed)
     this.#random = random
-    this.limits = {
+    this.limits = plan.start?.limits ?? {
       // A month of use would make thousands of rows.
       usageRowsMax: 30,
       ...(random.chance(0.7) && smallLimits),
       ...(random.chance(plan.theme === 'databases' ? 0.9 : 0.5) && { stepMax: random.pick([1, 1, 2, 3]) }),
     }
-    this.member = new Member(build, this.limits)
+    this.member = new Member(build, this.limits, plan.start?.rows)
     this.#words = wordsOf(random, () => this.#wallMs)
     this.#clients = new Clients(build, this.member, (entry, outcome) => this.observe(entry, outcome))
   }
 
   run(): Log {
     const [clients, { entries, level }] = [this.#clients, this.#plan]
+    const isNew = this.member.ledger.index === 0
     clients.duty('leader.start', { node: 1, nonce: 'c0ffee' })
-    clients.duty('license.calendar', { wallMs: START_WALL_MS })
+    clients.duty('license.calendar', { wallMs: this.#wallMs })
     this.#raise(level)
-    if (this.#random.chance(0.95)) this.#send(this.#protocol.duties['key.installed'] as Message)
+    if (isNew && this.#random.chance(0.95)) this.#send(this.#protocol.duties['key.installed'] as Message)
     this.#play(entries / 2)
     this.#raise(this.#protocol.featureLevel)
     this.#play(entries)
@@ -116,13 +119,12 @@ export class Generator {
   }
 
   get #wallMs(): number {
-    return START_WALL_MS + this.member.ledger.timeMs
+    return this.member.wallMs
   }
 
   #raise(level: number): void {
     this.#clients.duty('level.raised', { level })
-    if ('marks.begun' in this.#protocol.duties)
-      this.#clients.duty('marks.begun', { key: 'secret', nonce: 'aa' })
+    this.#clients.duty('marks.begun', { key: 'secret', nonce: 'aa' })
   }
 
   #play(untilEntries: number): void {

@@ -31,7 +31,7 @@ export interface Outcome {
   readonly text: string
 }
 
-export const START_WALL_MS = Date.UTC(2026, 10, 25, 15)
+const START_WALL_MS = Date.UTC(2026, 10, 25, 15)
 
 /** The names of the operations that have succeeded in an entry. */
 export function successesIn({ operation, isCall, result }: Outcome): string[] {
@@ -45,16 +45,19 @@ export class Member {
   readonly stored = new Map<string, string>()
   digest = 0
   trace = ''
-  readonly #build: Build
+  /** The code that decodes the entries, and that runs after a restart. */
+  build: Build
   readonly #options: LedgerOptions
   #answers: [number, number, Result][] = []
   #events: { kind: string }[] = []
   #index = 0
   #term = 0
   #timeMs = 0
+  #startWallMs = START_WALL_MS
 
-  constructor(build: Build, limits: Partial<Limits>) {
-    this.#build = build
+  /** @param rows the checkpoint from which the member starts */
+  constructor(build: Build, limits: Partial<Limits>, rows: readonly RowEntry[] = []) {
+    this.build = build
     this.#options = {
       limits,
       sink: {
@@ -63,11 +66,24 @@ export class Member {
       },
     }
     this.ledger = new build.Ledger(this.#options)
+    if (rows.length === 0) return
+    for (const { key, value } of rows) this.stored.set(key, JSON.stringify(value))
+    this.restart()
+    const { index, term, timeMs, wallMs } = this.ledger
+    this.#index = index
+    this.#term = term
+    this.#timeMs = timeMs
+    if (wallMs > 0) this.#startWallMs = wallMs - timeMs
+  }
+
+  /** The wall clock time of the last entry. */
+  get wallMs(): number {
+    return this.#startWallMs + this.#timeMs
   }
 
   apply([passedMs, session, generation, bytes]: Entry): Outcome {
     const { ledger } = this
-    const decoded = bytes === '' ? undefined : this.#build.protocol.decodeOperation(Buffer.from(bytes, 'hex'))
+    const decoded = bytes === '' ? undefined : this.build.protocol.decodeOperation(Buffer.from(bytes, 'hex'))
     if (decoded !== undefined && decoded.kind !== 'duty' && decoded.kind !== 'command')
       throw new Error(`${bytes} is no command`)
     if (decoded?.operation.op === 'leader.start') this.#term += 1
@@ -75,8 +91,7 @@ export class Member {
     this.#timeMs += passedMs
     this.#answers = []
     this.#events = []
-    const timeMs = this.#timeMs
-    ledger.begin({ index: this.#index, term: this.#term, timeMs, wallMs: START_WALL_MS + timeMs })
+    ledger.begin({ index: this.#index, term: this.#term, timeMs: this.#timeMs, wallMs: this.wallMs })
     const command =
       decoded?.kind === 'command' ? this.#unwrapped({ ...decoded, session, generation }) : undefined
     const result =
@@ -90,17 +105,22 @@ export class Member {
     return { operation, isCall, result, answers, events, changes, text }
   }
 
+  /** Applies a duty that is no part of a recorded log. */
+  applyBytes(bytes: string): void {
+    this.apply([0, 0, 0, bytes])
+  }
+
   /** Starts again from the checkpoint. `arrange` decides the order in which its rows are read. */
   restart(arrange: (rows: RowEntry[]) => RowEntry[] = (rows) => rows): void {
     const rows = Array.from(this.stored, ([key, json]) => ({ key, value: JSON.parse(json) }))
-    this.ledger = this.#build.Ledger.restore(arrange(rows), this.#options)
+    this.ledger = this.build.Ledger.restore(arrange(rows), this.#options)
   }
 
   /** A member takes a `session.call` apart before its ledger sees it. */
   #unwrapped(command: ClientCommand): ClientCommand {
     if (command.operation.op !== 'session.call') return command
     const { request = [], leaseMs } = command.operation
-    const inner = this.#build.protocol.decodeOperation(command.operation.command)
+    const inner = this.build.protocol.decodeOperation(command.operation.command)
     if (inner.kind !== 'command') throw new Error(`a call has a request of the kind ${inner.kind}`)
     const call = { request: Buffer.from(request).toString('hex'), leaseMs }
     return { ...command, body: inner.body, operation: inner.operation, call }

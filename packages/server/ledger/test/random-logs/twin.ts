@@ -1,7 +1,6 @@
 import type { Message, ReadRequest } from '@tranca/protocol'
 import { Random } from '@tranca/tool'
 import type { Ledger } from '../../src/index.ts'
-import { ORDER_LEVEL } from '../../src/levels.ts'
 import type { Build } from '../logs/replay.ts'
 import { Generator, type Plan } from './generator.ts'
 import { Member, type Outcome, successesIn } from './member.ts'
@@ -11,17 +10,18 @@ import type { Fields } from './requests.ts'
  * Gives a random log to a leader and to its twin. Only the leader answers reads, and only the twin restarts, from its rows in a
  * random order. So a read that changes something, state that no row has, and a walk in the order of a `Map` make them differ.
  *
+ * @param other the code of the twin, if it is that of another release. The twin then answers the reads too.
  * @returns the operations that have succeeded
  * @throws at the first difference, or if a row has changed without `rows.mark`
  */
-export function playTwins(build: Build, plan: Plan): Set<string> {
+export function playTwins(build: Build, plan: Plan, other?: Build): Set<string> {
   const generator = new Generator(build, plan)
   const leader = generator.member
-  const twin = new Member(build, generator.limits)
+  const twin = new Member(other ?? build, generator.limits, plan.start?.rows)
   const random = new Random(plan.seed).fork()
   const reads = build.protocol.operationList.filter(({ kind }) => kind === 'read') as Message[]
   const succeeded = new Set<string>()
-  const checkpoint = new Map<string, unknown>()
+  const checkpoint = new Map(Array.from(leader.stored, ([key, json]) => [key, JSON.parse(json) as unknown]))
   let last: Outcome | undefined
   generator.observe = (entry, outcome) => {
     last = outcome
@@ -31,17 +31,15 @@ export function playTwins(build: Build, plan: Plan): Set<string> {
       if (json === undefined) checkpoint.delete(key)
       else checkpoint.set(key, JSON.parse(json))
     }
-    // Earlier levels keep the faults of their releases, because members of those releases take part.
-    if (leader.ledger.level < ORDER_LEVEL) return
     mustBeStored(leader.ledger, checkpoint)
-    if (random.chance(0.1)) read(build, leader.ledger, generator, random.pick(reads), random)
+    if (random.chance(0.1)) read(build, generator, random.pick(reads), random, other && twin.ledger)
     if (random.chance(0.03)) leader.ledger.checkInvariants()
     if (random.chance(0.05)) twin.restart((rows) => random.sample(rows, rows.length))
   }
   try {
     generator.run()
   } catch (cause) {
-    const where = `${JSON.stringify({ ...plan, wanted: undefined })}, entry ${leader.ledger.index}`
+    const where = `${JSON.stringify({ ...plan, start: undefined, wanted: undefined })}, entry ${leader.ledger.index}`
     const message = `${(cause as Error).message}\nin ${where}\nlast applied: ${JSON.stringify(last?.operation)}`
     throw new Error(message, { cause })
   }
@@ -92,11 +90,12 @@ function isSame(live: unknown, stored: unknown): boolean {
 /** The wire adds the defaults of a request, and refuses one that is not valid. */
 function read(
   { protocol }: Build,
-  ledger: Ledger,
   generator: Generator,
   message: Message,
   random: Random,
+  twin: Ledger | undefined,
 ): void {
+  const { ledger } = generator.member
   const writer = new protocol.Writer()
   try {
     protocol.encodeRequest(
@@ -112,7 +111,10 @@ function read(
   }
   const { operation } = protocol.decodeOperation(writer.take().subarray(protocol.limits.frameHeaderSize))
   const wallMs = ledger.wallMs + random.pick([0, 999, 86_400_000])
-  ledger.query(operation as ReadRequest, { namespace: 'sul' }, wallMs)
+  const answerOf = (one: Ledger) =>
+    JSON.stringify(one.query(operation as ReadRequest, { namespace: 'sul' }, wallMs))
+  const answer = answerOf(ledger)
+  if (twin !== undefined) mustBeEqual(`${message.name} ${answer}`, `${message.name} ${answerOf(twin)}`)
   ledger.stops(wallMs)
   ledger.unfiledGaps(wallMs)
   ledger.troubledDatabases(wallMs)

@@ -1,4 +1,4 @@
-// The part of the recorded logs that feature level 7 has added: corrections, clones, removals, sites and work in steps.
+// The rare actions in the recorded logs: corrections, clones, removals, sites and work in steps.
 import type { CommandName, FieldsOf, ResultOf } from '@tranca/protocol'
 import type { Random } from '@tranca/tool'
 import { GAPLESS, SCOPE } from '../kit.ts'
@@ -16,7 +16,7 @@ export interface Erp {
 const reason = 'compared with the documents'
 const spec = GAPLESS
 
-export function actionsOfLevel7(erp: Erp): [weight: number, act: () => unknown][] {
+export function rareActions(erp: Erp): [weight: number, act: () => unknown][] {
   return [
     [5, () => correct(erp)],
     [2, () => dismissClaim(erp)],

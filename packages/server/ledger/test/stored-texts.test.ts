@@ -1,17 +1,12 @@
 // Rows must not depend on today's wording: a member whose rows differ from the majority's stops.
-import { readFileSync } from 'node:fs'
 import { expectations } from '@tranca/messages'
 import t from 'tap'
-import { expectedTexts, gapReasons, NO_CALLER_GROUP, natures } from '../src/frozen-texts.ts'
 import { Ledger } from '../src/index.ts'
+import { natures } from '../src/license/natures.ts'
+import { gapReasons } from '../src/sequence/gap-reasons.ts'
 import { lockOperation, World } from './kit.ts'
 
-t.test('the frozen texts are those that 542c79a9 stored', async (t) => {
-  const file = new URL('../../testdata/releases/542c79a9/stored-texts.json', import.meta.url)
-  t.strictSame(expectedTexts, {
-    ...JSON.parse(readFileSync(file, 'utf8')),
-    countedValue: 'a value: product {product} ({name}) counts by it',
-  })
+t.test('the texts that rows contain keep their words', async (t) => {
   const { restored, ofSite, expired, emergency, ...plain } = gapReasons
   t.strictSame(
     [
@@ -19,7 +14,7 @@ t.test('the frozen texts are those that 542c79a9 stored', async (t) => {
       ofSite('recife'),
       expired({ validUntil: '2026-01-31', attachment: '' }),
       expired({ validUntil: '2026-01-31', attachment: 'CAF 9' }),
-      ...Object.values({ ...plain, ...emergency, ...natures, NO_CALLER_GROUP }),
+      ...Object.values({ ...plain, ...emergency, ...natures }),
     ],
     [
       'restored from index 7: why',
@@ -33,12 +28,11 @@ t.test('the frozen texts are those that 542c79a9 stored', async (t) => {
       'issued twice: in an emergency, and by the cluster or in a declaration',
       'a product with units',
       'concurrent or processing',
-      'no callerGroup until all members run this version',
     ],
   )
 })
 
-t.test('a reworded text changes no row, at any level', async (t) => {
+t.test('a reworded text changes no row, also none that an earlier release stored', async (t) => {
   const texts = expectations.texts as Record<string, string>
   const before = texts.length!
   texts.length = 'between {min} and {max} letters'
@@ -50,15 +44,15 @@ t.test('a reworded text changes no row, at any level', async (t) => {
   for (const [level, stored, words] of [
     [4, { ...place, expected }, expected],
     [5, { ...place, expected, expectation }, expected],
-    [6, { ...place, expectation }, 'between 1 and 512 letters'],
+    [undefined, { ...place, expectation }, 'between 1 and 512 letters'],
   ] as const) {
     const world = new World({}, level)
     const { session, generation } = world.open('a')
     const command = { session, generation, id: 1, body: 1, acks: [], operation: lockOperation('u', '') }
     const first = world.ledger.apply(command)
-    const rows = [...world.ledger.rows()]
+    const rows = [...world.raise().ledger.rows()]
     const row = rows.find(({ key }) => key.startsWith('a/'))!.value as { result: { detail: object } }
-    t.equal(JSON.stringify(row.result.detail), JSON.stringify(stored), `the row at level ${level}`)
+    t.equal(JSON.stringify(row.result.detail), JSON.stringify(stored), 'the row')
     t.equal(first?.ok === false && first.detail.expected, words, 'the answer has words')
     t.strictSame(world.ledger.apply(command), first, 'and so has the answer to a repeated request')
     t.strictSame(Ledger.restore(rows, { sink: world }).apply(command), first, 'also after a restart')
