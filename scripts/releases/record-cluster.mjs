@@ -26,10 +26,10 @@ const gapless = { kind: 'gapless', digits: 'decimal', width: 6, start: '000001' 
  * @param {Release} release
  */
 export async function recordCluster(release) {
-  const { root, work, isFirst, load, save } = release
+  const { root, work, load, save } = release
   const directory = join(work, 'cluster')
   writeVendorFiles(release)
-  const { startDevCluster } = await load(isFirst ? 'cli/src/dev-cluster' : 'dev-cluster/src/index')
+  const { startDevCluster } = await load('dev-cluster/src/index')
   const { connect, openAdmin } = await load('client/src/index')
   const cluster = await startDevCluster({
     directory,
@@ -59,23 +59,21 @@ export async function recordCluster(release) {
     const open = (client) =>
       connect({ addresses: cluster.addresses, namespace: 'erp', client, ttlMs: 600_000 })
     const [a, b] = [await open('a'), await open('b')]
-    await fill(a, b, isFirst)
+    await fill(a, b)
     await cluster.kill('n3')
     const next = () => a.request({ op: 'sequence.next', owner: 'u', name: 'order', scope })
     for (let count = 0; count < CHECKPOINT_ENTRIES; count++) await next()
     const { value } = await a.request({ op: 'sequence.reserve', owner: 'u', name: 'nf', scope: padded })
     await a.request({ op: 'sequence.confirm', owner: 'u', name: 'nf', scope: padded, value })
-    if (!isFirst) {
-      const bin = join(root, 'packages', 'cli', 'bin', 'tranca.js')
-      execFileSync(process.execPath, [
-        bin,
-        'backup',
-        '--addresses',
-        cluster.member('n1').client,
-        '--out',
-        join(work, 'erp.backup'),
-      ])
-    }
+    const bin = join(root, 'packages', 'cli', 'bin', 'tranca.js')
+    execFileSync(process.execPath, [
+      bin,
+      'backup',
+      '--addresses',
+      cluster.member('n1').client,
+      '--out',
+      join(work, 'erp.backup'),
+    ])
     await cluster.kill('n2')
     next().catch(() => {})
     await pause(500)
@@ -95,14 +93,14 @@ export async function recordCluster(release) {
       .replaceAll(`${work}/`, '')
     files[`${name}.yml`] = Buffer.from(text).toString('base64')
   }
-  for (const name of ['vendor-public.pem', ...(isFirst ? [] : ['erp.backup'])])
+  for (const name of ['vendor-public.pem', 'erp.backup'])
     files[name] = readFileSync(join(work, name), 'base64')
-  if (!isFirst) rows['erp.backup'] = await rowsOf(release, join(work, 'erp.backup'))
+  rows['erp.backup'] = await rowsOf(release, join(work, 'erp.backup'))
   save('node', 'cluster.json.gz', gzipSync(JSON.stringify({ wallMs: Date.now(), rows, files }), { level: 9 }))
 }
 
-/** Makes every kind of row of the first release. */
-async function fill(a, b, isFirst) {
+/** Makes rows of locks, semaphores, codes, numbers and licenses. */
+async function fill(a, b) {
   const ask = (op, fields) => a.request({ op, owner: 'u', ...fields })
   const wait = (op, fields) => void b.request({ op, owner: 'v', waitMs: -1, ...fields }).catch(() => {})
   await ask('lock.acquire', { locks: [{ name: 'SA1' }] })
@@ -142,7 +140,7 @@ async function fill(a, b, isFirst) {
     company: '01',
     untilWallMs: Date.now() + 86_400_000,
   })
-  await ask(isFirst ? 'license.pool' : 'license.lease', { product: 4, max: 2, host: 'db' })
+  await ask('license.lease', { product: 4, max: 2, host: 'db' })
   const { grant } = await ask('license.checkout', { owner: 'x', product: 3, user: 'ivo', company: '01' })
   await ask('license.forceRelease', { grant, coolDownMs: 600_000, reason: 'went home' })
   wait('lock.acquire', { locks: [{ name: 'SA1' }] })
@@ -152,23 +150,8 @@ async function fill(a, b, isFirst) {
 }
 
 /** The rows that the release itself has after the last entry of a directory or a backup. */
-async function rowsOf({ isFirst, load }, path) {
-  if (!isFirst) return (await (await load('node/src/index')).readSource(path)).rows
-  const { nodeDisk, readDirectory } = await load('storage/src/index')
-  const { decodeBatch } = await load('node/src/replica/batch')
-  const { decodeOperation } = await load('protocol/src/index')
-  const { rows, entries } = await readDirectory(nodeDisk(), path)
-  const ledger = (await load('ledger/src/index')).Ledger.restore(rows, { sink: { answer() {}, event() {} } })
-  for (const { index, term, data } of entries.filter((entry) => entry.data.length > 0)) {
-    const { timeMs, wallMs, items } = decodeBatch(data, index)
-    ledger.begin({ index, term, timeMs, wallMs })
-    for (const item of items) {
-      const decoded = decodeOperation(item.bytes)
-      if (item.kind === 'internal') ledger.applyInternal(decoded.operation)
-      else ledger.apply({ ...item, ...decoded })
-    }
-  }
-  return [...ledger.rows()]
+async function rowsOf({ load }, path) {
+  return (await (await load('node/src/index')).readSource(path)).rows
 }
 
 /**
@@ -178,7 +161,7 @@ async function rowsOf({ isFirst, load }, path) {
  * @param {Release} release
  */
 export async function recordEveryRow(release) {
-  const { root, work, hasLogs, load, save } = release
+  const { root, work, load, save } = release
   const tests = inPackage(root, 'ledger/dist/test')
   const [head] = readFileSync(join(tests, 'restore.test.js'), 'utf8').match(
     /^[\s\S]*?function fullWorld[\s\S]*?\n}\n/,
@@ -192,7 +175,7 @@ export async function recordEveryRow(release) {
   const { openNodeStorage } = await load('storage/src/index')
   const confState = { voters: [1], votersOutgoing: [], learners: [], learnersNext: [], autoLeave: false }
   const fixture = { wallMs: ledger.wallMs, rows: {}, files: {} }
-  const states = [[...ledger.rows()], ...(hasLogs ? await statesOfEveryKind(release) : [])]
+  const states = [[...ledger.rows()], ...(await statesOfEveryKind(release))]
   for (const [at, rows] of states.entries()) {
     const name = `n${at + 1}`
     const directory = join(work, name)

@@ -19,7 +19,6 @@ import { recordCloneFile, recordJournal, recordPortal, recordStorage, recordVend
  * @typedef {object} Release
  * @property {string} root its built checkout
  * @property {boolean} isFirst it has no hardlocks, backups, journals or portal
- * @property {boolean} hasLogs its record has the part `logs`
  * @property {string} work an empty folder
  * @property {(path: string) => Promise<any>} load imports `PACKAGE/src/MODULE` or `PACKAGE/test/MODULE` of the release
  * @property {(name: string, file: string, content: string | Uint8Array) => void} save writes test data of a package
@@ -66,7 +65,6 @@ for (const name of asked.length > 0 ? asked : due) {
       root,
       work,
       isFirst: release === releases[0],
-      hasLogs: due.includes('logs'),
       load: (path) => import(pathToFileURL(inPackage(root, `${path.replace('/', '/dist/')}.js`)).href),
       save(name, file, content) {
         const path = testData(name, `${commit}/${file}`)
