@@ -219,6 +219,7 @@ await t.test('a user who is assigned again while at work stays assigned', async 
     const world = licensed([{ id: 4016, nature: 'named', quantity: 1 }])
     const erp = world.open('erp')
     take(erp, 4016, { owner: 'ana' })
+    failOver(world)
     erp.do({ op: 'license.unassign', product: 4016, user: 'ana' })
     failOver(world)
     t.match(granted(erp.do({ op: 'license.assign', product: 4016, user: 'ana' })), { assigned: 1 })

@@ -1,7 +1,7 @@
 import t from 'tap'
 import { restored } from '../src/index.ts'
 import { type Client, outcome } from './kit.ts'
-import { keyBody, LicenseWorld } from './license-kit.ts'
+import { keyBody, LicenseWorld, take } from './license-kit.ts'
 
 const HOUR_MS = 3_600_000
 
@@ -117,6 +117,15 @@ t.test('units that a site gives back are free at once, but not those that it has
   t.equal(borrow(admin, 1, { world }), 'unknownSite')
   world.pass(HOUR_MS)
   t.equal(world.used(1), 0)
+})
+
+t.test("a site's unit does not share the unit of the session that fetches it", async (t) => {
+  const { world, admin } = center()
+  world.install(keyBody([{ id: 1, quantity: 1, consumerKey: ['session'] }], {}, { serial: 2 }))
+  delegate(admin, 'curitiba', 0, 1)
+  report(admin)
+  take(admin, 1, { user: 'ana' })
+  t.equal(borrow(admin, 1, { world }), 'exhausted')
 })
 
 t.test('each unit of a site counts once, and is free after it, whatever the product counts by', async (t) => {
