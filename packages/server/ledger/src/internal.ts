@@ -12,13 +12,3 @@ export type { LicenseChange } from './preview/types.ts'
 export { laterRevocations } from './recovery/revocations.ts'
 export { isLeaseSession } from './session/counts.ts'
 export type { Stop } from './stops/stops.ts'
-
-// Every cluster has reached these feature levels. Delete them when the node compares with none of them.
-export const FORBIDDEN_LEVEL = 6
-export const FRAMING_LEVEL = 6
-export const GATEWAY_LOGIN_LEVEL = 5
-export const SCHEDULE_LEVEL = 6
-export const SERVICE_LEVEL = 4
-export const SUCCESSION_LEVEL = 5
-export const UNDISTRIBUTED_LEVEL = 9
-export const USAGE_TERMS_LEVEL = 4
