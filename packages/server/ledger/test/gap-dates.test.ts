@@ -81,13 +81,11 @@ t.test('what is left out in January is not dated in December', async (t) => {
   t.strictSame(dates(books), ['1..1 2027-01-12', '3..5 2027-02-01'])
 })
 
-t.test('a doubt from before a record of lost documents never looks newer than it', async (t) => {
+t.test('a number in doubt does not change the date of a lost document', async (t) => {
   const books = new Books({ reset: 'never' })
   books.draw()
   books.on('2027-01-02').do('sequence.reserve')
   books.do('sequence.depart', { value: '000002', document: 'transactionLost' })
   books.on('2027-01-03').do('sequence.declareLost', FIRST)
-  t.strictSame(dates(books), ['1..1 2027-01-02'])
-  books.do('sequence.confirm', { value: '000002' })
   t.strictSame(dates(books), ['1..1 2026-12-31'])
 })

@@ -7,7 +7,7 @@ import { isUnfiled } from './filing.ts'
 import { ignoredSettingsOf } from './ignored-settings.ts'
 import { endOfPeriodMs } from './period.ts'
 import { lateStartOf } from './seeds.ts'
-import type { Counter, Gap, Sequence } from './sequence.ts'
+import type { Counter, Sequence } from './sequence.ts'
 import { nextFree, nextNew, type Sequences, scopeOf, toSafeCount } from './sequences.ts'
 import { holesOf, strandedOf } from './stranded.ts'
 
@@ -180,7 +180,7 @@ export const sequenceGaps: Read<'sequence.gaps'> = ({ sequences }, request, name
     .sort((a, b) => a.id - b.id)
   const shown = found.slice(0, size)
   const next = shown.length < found.length ? String(shown[shown.length - 1]!.id) : undefined
-  const gaps = shown.map((gap) => ({ ...gap.record, wallMs: listedMs(sequences, gap), id: gap.id }))
+  const gaps = shown.map((gap) => ({ ...gap.record, id: gap.id }))
   if (next !== undefined) return { ok: true, value: { gaps, next } }
   const runs = counters
     .flatMap((counter) =>
@@ -194,21 +194,6 @@ export const sequenceGaps: Read<'sequence.gaps'> = ({ sequences }, request, name
   if (runs.length === 0) return { ok: true, value: { gaps } }
   const stranded = runs.slice(0, size).map(({ run }) => run)
   return { ok: true, value: { gaps, stranded, ...(runs.length > size && { next: runs[size - 1]!.cursor }) } }
-}
-
-/**
- * Returns the time to show as `wallMs` when a gap record is listed. A record of lost documents is shown as no older
- * than the numbers that were already in doubt when it was written. That protects these numbers from the `reconcile`
- * command of release 0.3.0, which frees a number whose doubt is newer than the last record of lost documents.
- */
-function listedMs({ counters, doubts }: Sequences, { record, counterKey }: Gap): number {
-  let { wallMs } = record
-  if (!record.wasConfirmed || record.recordedMs === undefined) return wallMs
-  for (const { sinceMs, isSetAside, document } of doubts.of(counters.get(counterKey)!)) {
-    if (sinceMs <= record.recordedMs && (isSetAside || document === 'transactionLost'))
-      wallMs = Math.max(wallMs, sinceMs)
-  }
-  return wallMs
 }
 
 function viewOf(
