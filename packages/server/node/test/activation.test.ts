@@ -704,7 +704,7 @@ await t.test('a new key is confirmed at once, and says how the numbers change', 
   const { keys } = erp.copy('restarted').read({ op: 'key.history' })
   t.strictSame(
     keys.map((key) => key.quantities),
-    [undefined, quantities, undefined],
+    [[{ product: 4_000, name: 'Full', from: 0, to: 3 }], quantities, undefined],
   )
 })
 

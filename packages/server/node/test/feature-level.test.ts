@@ -62,6 +62,8 @@ t.test('a new cluster can do everything from its first client on', async (t) => 
     ({ role }) => role === 'leader',
   )
   t.match(leader, { featureLevel, members: cluster.members.map(() => ({ featureLevel })) })
+  const { lines } = await cluster.admin.request({ op: 'history.list', limit: 100 })
+  t.ok(lines.length > 0 && lines.every(({ atMs }) => atMs > 0), 'the founding leaves no line without a time')
 })
 
 t.test('a rolling upgrade serves all the while, and a downgrade is refused before it can harm', async (t) => {

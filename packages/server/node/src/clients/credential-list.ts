@@ -1,5 +1,5 @@
 import type { Result } from '@tranca/ledger'
-import { type RequestOf, type ResultOf, type Role } from '@tranca/protocol'
+import type { RequestOf, ResultOf, Role } from '@tranca/protocol'
 import { PROBE_NAME } from '../environment/probe-endpoint.ts'
 import { limits } from '../limits.ts'
 import type { NodeContext } from '../parts/context.ts'

@@ -15,10 +15,12 @@ export function foundingRows(
   meta: { index: number; term: number; confState: ConfState }
 } {
   const sorted = [...members].sort((a, b) => a.id - b.id)
-  const ledger = new Ledger({ sink })
-  ledger.begin({ index: 1, term: 1, timeMs: 0, wallMs: 0 })
+  const draft = new Ledger({ sink })
+  draft.begin({ index: 1, term: 1, timeMs: 0, wallMs: 0 })
   for (const { id, name, peer, client } of sorted)
-    ledger.applyDuty({ op: 'member.set', id, name, peer, client })
+    draft.applyDuty({ op: 'member.set', id, name, peer, client })
+  // Leave out the lines of the history (table `j`). The founding has no time, so they would be dated 1970.
+  const changes = draft.takeChanges().filter(({ key }) => !key.startsWith('j/'))
   const confState: ConfState = {
     voters: sorted.map((member) => member.id),
     votersOutgoing: [],
@@ -26,5 +28,5 @@ export function foundingRows(
     learnersNext: [],
     autoLeave: false,
   }
-  return { ledger, changes: ledger.takeChanges(), meta: { index: 1, term: 1, confState } }
+  return { ledger: Ledger.restore(changes, { sink }), changes, meta: { index: 1, term: 1, confState } }
 }

@@ -49,7 +49,7 @@ export function encodeOk<N extends OperationName | FormerName>(
   writeOk(writer, operations[name as OperationName] ?? operations[formerNames[name as FormerName]], id, value)
 }
 
-export function writeOk(
+function writeOk(
   writer: Writer,
   operation: Pick<Operation, 'name' | 'result'>,
   id: number,

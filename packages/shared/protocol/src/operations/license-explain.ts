@@ -20,7 +20,7 @@ import {
 } from './license-shapes.ts'
 import { installation, many, sessionId } from './shapes.ts'
 
-export const explainResult = {
+const explainResult = {
   would: documented(word, '`grant` or `refuse`.'),
   field: optional(word, 'Of cause `invalid`: what is missing.'),
   expected: optional(word, 'Of cause `invalid`: why it is needed.'),

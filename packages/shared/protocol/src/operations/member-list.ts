@@ -4,7 +4,7 @@ import { boolean, count, name, word } from '../schema/scalars.ts'
 import { documented, optional } from '../schema/schema.ts'
 import { declaration, many, memberId } from './shapes.ts'
 
-export const memberFields = {
+const memberFields = {
   id: memberId,
   name,
   peer: word,
