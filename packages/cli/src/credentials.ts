@@ -1,5 +1,5 @@
 import { createHash, type X509Certificate } from 'node:crypto'
-import { openAdmin, RefusedError, type RequestOf, TrancaError } from '@tranca/client'
+import { openAdmin, type RequestOf, TrancaError } from '@tranca/client'
 import type { Context } from './context.ts'
 import { CliError, usage } from './errors.ts'
 import { explain } from './explain.ts'
@@ -68,15 +68,8 @@ export async function tryToRecord(
     }
   } catch (error) {
     if (!(error instanceof TrancaError || error instanceof CliError)) throw error
-    // Such a cluster has revoked nobody.
-    if (isTooOld(error)) return false
     why = error.code === 'deadline' ? texts.get('say.noClusterAnswered') : explain(error, texts).text
   }
   out.warn('say.notRecorded', { name: credential.request.name, file, why })
   return false
-}
-
-/** The cluster, or the member that leads it, is below the feature level of the list. */
-function isTooOld(error: unknown): boolean {
-  return error instanceof RefusedError && (error.code === 'levelTooLow' || error.code === 'unknownOperation')
 }

@@ -6,7 +6,7 @@ import type { DevCluster } from '@tranca/dev-cluster'
 
 /**
  * The names of the settings that a test can change in a temporary cluster. `tranca dev` lists them in its first line of
- * output, so that a client can detect an older command that lacks them.
+ * output, because the libraries of release 0.6.0 send no settings otherwise.
  */
 export const DEV_SETTINGS = ['products', 'date']
 

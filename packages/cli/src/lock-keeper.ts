@@ -1,7 +1,6 @@
 import { randomBytes } from 'node:crypto'
 import { setTimeout as delay } from 'node:timers/promises'
-import { RefusedError, type RequestOf, wireLimits } from '@tranca/client'
-import { MIN_LIFE_LEVEL } from '@tranca/client/internal'
+import { type RequestOf, wireLimits } from '@tranca/client'
 import type { Context } from './context.ts'
 
 const POLL_MS = 5
@@ -25,16 +24,9 @@ export function queueKeeper(
   const key = randomBytes(wireLimits.sessionKeySize)
   return context.withAdmin(async (admin) => {
     const opening = { key, namespace, client, installation: 'production' } as const
-    // Clusters below feature level 6 know only the time to live.
     const isLong = keepMs > wireLimits.ttlMaxMs
     const life = isLong ? { ttlMs: wireLimits.ttlMaxMs, minLifeMs: keepMs } : { ttlMs: keepMs }
-    const { session, minLifeMs } = await admin.request({ op: 'session.begin', ...opening, ...life })
-    if (isLong && minLifeMs === undefined) {
-      // An older leader has passed over the field.
-      await admin.call({ session, key }, { op: 'session.close' })
-      const { featureLevel: level = 1 } = (await admin.request({ op: 'status' })).status
-      throw new RefusedError('session.begin', 'levelTooLow', { needs: MIN_LIFE_LEVEL, level })
-    }
+    const { session } = await admin.request({ op: 'session.begin', ...opening, ...life })
     const to = { session, key, request: randomBytes(wireLimits.sessionKeySize), leaseMs: 0 }
     // The request stays in the queue when this connection is closed.
     const answered = admin.call(to, { op: 'lock.acquire', owner, locks, waitMs: -1 }).then(() => true)

@@ -12,8 +12,6 @@ export interface ProgramOptions {
   /** What stood after `--`: the command of `lock run`. */
   readonly afterDashes?: readonly string[]
   readonly texts?: Texts
-  /** @deprecated It has no effect. */
-  readonly args?: readonly string[]
 }
 
 /** Builds a fresh program: nothing of it is shared with another one. It throws where others would exit. */

@@ -251,7 +251,7 @@ t.test('a stuck lock is solved only when the leader no longer names it', async (
   const lock = { namespace: 'erp', name: 'nightly', holder: { client: 'batch', owner: 'cron' }, waiters: [] }
   const trouble = lookAt([{ ...lock, waitedMs: 600_000 }]).troubles.find(({ topic }) => topic === 'locks')!
   t.has(trouble, { key: 'lockStuck erp/nightly', severity: 'warn' })
-  t.ok(lookAt(undefined).isUndecided(trouble), 'an older member leads')
+  t.ok(lookAt(undefined).isUndecided(trouble), 'the leader has not reported its locks')
   t.ok(lookAt([lock]).isUndecided(trouble), 'the waiters have left, and it still refuses')
   t.ok(lookAt([{ ...lock, more: { count: 1, names: ['stock'] } }]).isUndecided(trouble), 'one more is stuck')
   t.notOk(lookAt([]).isUndecided(trouble))
@@ -319,7 +319,7 @@ t.test('what is over already is sent at once, until it is accepted, and is never
   t.strictSame(sent({}, minutes, {}).map(String), ['+outageOver 7', '+outageOver 7', '', '', ''])
 })
 
-t.test('the memory of the release before goes on', async (t) => {
+t.test('a state file of version 1 goes on', async (t) => {
   const keys = [
     'votesNone',
     'memberSilent n2 no node runs there',

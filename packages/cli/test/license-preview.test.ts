@@ -70,5 +70,5 @@ t.test('a refusal names products outside the key only if there are no others', a
 
 t.test('a preview that is incomplete or missing never says that all is well', async (t) => {
   t.match(said({ complete: false }).join('\n'), /^warn: The preview is incomplete.*$/)
-  t.strictSame(['unknownOperation', 'busy', 'denied'].map(whyNoPreview), ['older', 'unavailable', undefined])
+  t.strictSame(['busy', 'denied'].map(whyNoPreview), ['unavailable', undefined])
 })

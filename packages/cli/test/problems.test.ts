@@ -1,29 +1,18 @@
 // Needs: time
-// Programs decide by codes. The English of members may change, and members of 93a27179 send nothing else.
-import { readFileSync } from 'node:fs'
+// Programs decide by codes. The English of members may change.
 import { RefusedError } from '@tranca/client'
 import { diagnose, type Facts } from '@tranca/health'
-import { problemCatalogs, problemsOf, silenceProblem } from '@tranca/health/internal'
+import { problemCatalogs, silenceProblem } from '@tranca/health/internal'
 import { catalogs } from '@tranca/health/texts'
 import { expect, expectations, expecting, historyText, sharedTexts } from '@tranca/messages'
 import { reports } from '@tranca/node/texts'
 import { dataOf, type SentenceData, sentenceOf } from '@tranca/tool/sentences'
 import t from 'tap'
-import { withCurrentKeys } from '../src/alarm/keys.ts'
 import { lookOf } from '../src/alarm/troubles.ts'
 import { explain } from '../src/explain.ts'
 import { findingText } from '../src/findings.ts'
 import { catalogues, Texts } from '../src/texts/index.ts'
 
-/** Recorded from the build of that release: what a member said, and what its tools made of it. */
-const released: {
-  code: string
-  severity: 'bad' | 'warn'
-  en: string
-  pt: string
-  key?: string
-  outage?: true
-}[] = JSON.parse(readFileSync(new URL('../../testdata/problems-of-93a27179.json', import.meta.url), 'utf8'))
 const [english, portuguese] = [new Texts('en'), new Texts('pt-BR')]
 
 /** Three members, of which n1 leads; the others report this. */
@@ -42,43 +31,19 @@ function factsWith(n2: object, n3: object = {}): Facts {
   return { patients, silent: [], best: patients[0]!.status, isLed: true, nowMs: 1 } as never
 }
 
-const inWords = (text: string, severity = 'bad') => ({
-  [severity === 'bad' ? 'reasons' : 'warnings']: [text],
-})
 const asData = (data: SentenceData, severity = 'bad') => ({ problems: [{ ...data, severity }] })
-/** What a member of today sends in the same trouble. */
-const today = (text: string) =>
-  dataOf(sentenceOf(problemsOf({ reasons: [text], warnings: [] })[0]!, problemCatalogs))
 const said = (facts: Facts) => diagnose(facts).filter(({ problem }) => problem !== undefined)
-const troublesOf = (facts: Facts) => lookOf(facts, english).troubles.filter(({ key }) => key.includes('#'))
 
-t.test('the words of 93a27179 mean what they meant, and today’s members still send them', async (t) => {
-  for (const { code, severity, en, pt, key, outage } of released) {
-    t.strictSame([today(en).code, today(en).text, portuguese.problem(today(en))], [code, en, pt], code)
-    const expected = key === undefined ? [] : [[code, outage, `n2: ${pt}`]]
-    for (const health of [inWords(en, severity), asData(today(en), severity)]) {
-      const found = said(factsWith(health))
-      t.strictSame(
-        found.map((each) => [each.problem?.code, each.outage, findingText(each, portuguese)]),
-        expected,
-      )
-    }
-  }
-})
-
-t.test('an alarm of 93a27179 goes on through the upgrade of the tool and of the member', async (t) => {
-  for (const { severity, en, key } of released.filter(({ key }) => key !== undefined)) {
-    const memory = [{ key: key!, severity, text: en, sinceMs: 0, isTold: true, isOver: false }] as const
-    const [before, after] = [inWords(en, severity), asData(today(en), severity)].map((health) =>
-      troublesOf(factsWith(health)),
-    )
-    t.equal(before!.length, 1, en)
-    t.equal(after![0]!.key, before![0]!.key)
-    t.strictSame(withCurrentKeys(memory, after!), [{ ...memory[0], key: after![0]!.key }])
-    const other = troublesOf(factsWith({}, inWords(en, severity)))
-    t.strictSame(withCurrentKeys(memory, other), memory, 'the same trouble at another member is new')
-  }
-})
+t.test(
+  "a member's problem is shown in the reader's language, and its code says whether it is an outage",
+  async (t) => {
+    const found = (data: SentenceData) =>
+      said(factsWith(asData(data))).map((each) => [each.outage, findingText(each, portuguese)])
+    t.strictSame(found(dataOf(reports.say('diskFull'))), [[undefined, 'n2: o disco está cheio']])
+    t.match(found(dataOf(reports.say('noHardlock'))), [[true, /^n2: nenhum membro/]])
+    t.strictSame(found(dataOf(reports.say('countersHeld', { held: 2 }))), [], 'another rule reports it')
+  },
+)
 
 t.test('a code of a newer member keeps its words and its severity', async (t) => {
   const news = { code: 'fanStopped', values: { name: 'fan 2' }, text: 'a fan has stopped' }
@@ -100,7 +65,7 @@ t.test('a code of a newer member keeps its words and its severity', async (t) =>
 
 t.test('members of two releases that word one problem in two ways give one line', async (t) => {
   const reworded = asData({ code: 'diskFull', values: {}, text: 'no room is left' })
-  const lines = said(factsWith(inWords('the disk is full'), reworded)).map((each) =>
+  const lines = said(factsWith(asData(dataOf(reports.say('diskFull'))), reworded)).map((each) =>
     findingText(each, english),
   )
   t.equal(new Set(lines).size, 1)
@@ -131,10 +96,7 @@ t.test('with every English text reworded, findings, outages, alarm keys and Port
       const values = Object.fromEntries([...text.matchAll(/\{(\w+)/g)].map(([, name]) => [name, 7]))
       return dataOf(sentenceOf({ code, values, text: '' }, [reports]))
     })
-    const healths = [
-      ...released.map(({ en }) => inWords(en)),
-      ...[...released.map(({ en }) => today(en)), ...all].map((data) => asData(data)),
-    ]
+    const healths = all.map((data) => asData(data))
     const problem = silenceProblem(Object.assign(new Error('refused'), { code: 'ECONNREFUSED' }))
     const whole = factsWith({})
     const silent = [{ address: 'n3', reason: problem.text, problem }]

@@ -6,7 +6,6 @@ import {
   connect,
   type ReconcileOptions,
   type Reconciliation,
-  RefusedError,
   reconcile,
   type SequenceSpec,
 } from '@tranca/client'
@@ -68,13 +67,10 @@ function file(name: string, ...lines: (string | number)[]): string {
   return path
 }
 
-/** The same cluster, as its members of feature level 4 would answer. */
-const older: Parameters<typeof reconcile>[0] = {
+/** The same cluster, as it answers for a counter whose stored row does not have its first number. */
+const withoutFirst: Parameters<typeof reconcile>[0] = {
   namespace: session.namespace,
-  request: (request, options) =>
-    request.op === 'sequence.numbers'
-      ? Promise.reject(new RefusedError(request.op, 'unknownOperation', {}))
-      : session.request(request, options),
+  request: async (request, options) => ({ ...(await session.request(request, options)), first: undefined }),
 }
 
 await t.test('each kind of fault is found, and only the safe ones are repaired', async (t) => {
@@ -92,8 +88,6 @@ await t.test('each kind of fault is found, and only the safe ones are repaired',
     'inGap 000007',
     'neverIssued 000009..000010',
   ]
-  const old = await reconcile(older, 'nf', () => documents, { graceMs: 0 })
-  t.strictSame([shown(old), old.isRecorded], [faults, false])
   t.strictSame(shown(await compare('nf', documents)), faults)
   t.match((await tranca(['doctor'], here)).stdout, /7 numbers of nf did not agree with the documents/)
   t.strictSame(
@@ -176,8 +170,8 @@ await t.test('earlier numbers and a jump raise no alarm, but a second counter do
   const documents = [7, 50, 101, 102, 150, 200, 201]
   t.strictSame(shown(await compare('moved', documents)), [])
   t.strictSame(shown(await compare('moved', [102, 201])), ['lost 000101'])
-  const old = await reconcile(older, 'moved', () => [102, 201], { graceMs: 0 })
-  t.strictSame(shown(old), ['lost 000101'], 'also if the counter does not know its first number')
+  const blind = await reconcile(withoutFirst, 'moved', () => [102, 201], { graceMs: 0 })
+  t.strictSame(shown(blind), ['lost 000101'], 'also if the counter does not know its first number')
   for (const value of ['000202', '000204']) {
     await moved.set(value)
     await moved.use(1)

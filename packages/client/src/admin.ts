@@ -252,7 +252,7 @@ export class Admin {
    * @throws RefusedError `denied` if the nodes do not accept the credentials
    * @throws ConnectionError, DeadlineError if no node answers
    */
-  async principal(options: CallOptions = {}): Promise<Principal | undefined> {
+  async principal(options: CallOptions = {}): Promise<Principal> {
     const { addresses } = this.#settings
     const { deadlineMs = this.#nodeTimeoutMs } = options
     const asked = addresses.map((address) => greetNode(this.#settings, address, { ...options, deadlineMs }))

@@ -39,17 +39,16 @@ export function askNode<N extends OperationName>(
 /**
  * Connects to one node, exchanges only `hello`, and disconnects.
  *
- * @returns the identity under which the node authenticated this client; undefined if the node runs an older version
- *   that does not report the identity
+ * @returns the identity under which the node authenticated this client
  * @throws ConnectionError with the node's refusal as its cause, DeadlineError, AbortedError
  */
 export function greetNode(
   settings: ConnectSettings,
   address: string,
   options: AskOptions,
-): Promise<Principal | undefined> {
+): Promise<Principal> {
   return withNode(settings, address, { op: 'hello' }, options, (link, resolve) => {
-    resolve(link.welcome?.principal)
+    resolve(link.welcome!.principal!)
     return undefined
   })
 }

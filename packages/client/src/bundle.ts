@@ -112,7 +112,7 @@ export async function takeBundle<P extends readonly BundlePart[]>(
 
 /**
  * Removes duplicate lock names from each part of a bundle. If a name occurs as shared and as exclusive, the exclusive
- * mode is kept. Members below feature level 8 refuse duplicate names.
+ * mode is kept. The resulting `Lock` then has each name once.
  */
 export function withDistinctLocks<P extends readonly BundlePart[]>(parts: P): P {
   // Pass a value that is not an array through unchanged. The validation of the request reports the error later.

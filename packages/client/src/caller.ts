@@ -60,11 +60,6 @@ export interface Caller {
    *   connector) has this method: see {@link inSession}.
    */
   withSession?<T>(what: string, options: CallOptions, work: Work<T>): Promise<T>
-  /** @deprecated Forward the session's {@link holdings} instead of implementing this method. */
-  follow?(
-    owner: string,
-    grant: { readonly grant: number; readonly token: number },
-  ): { readonly signal: AbortSignal }
   /**
    * Releases a license in the background, for code that does not wait for the response. The session reports a failure
    * with its `unreturned` event.

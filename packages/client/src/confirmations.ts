@@ -1,7 +1,6 @@
 import { limits } from '@tranca/protocol'
 import type { Caller, CallOptions, Committed } from './caller.ts'
 import type { Clock, Timer } from './clock.ts'
-import { RefusedError } from './errors.ts'
 import { type AnyRequest, operationNamed, type RequestOf, type ResultOf } from './operations.ts'
 
 /**
@@ -9,12 +8,6 @@ import { type AnyRequest, operationNamed, type RequestOf, type ResultOf } from '
  * request for the same counter.
  */
 const WAIT_MS = 100
-/**
- * The time for which the client sends confirmations of numbers separately, instead of attaching them to reservation
- * requests. It applies after a cluster has shown that it does not support attached confirmations (below feature level
- * 5).
- */
-const PAUSE_MS = 60_000
 
 type Reserve = RequestOf<'sequence.reserve'>
 type Finish = ((result: never) => unknown) | undefined
@@ -49,7 +42,6 @@ export class Confirmations {
   readonly #entries = new Set<Entry>()
   #timer: Timer | undefined
   #addedMs = Number.NEGATIVE_INFINITY
-  #pausedUntilMs = Number.NEGATIVE_INFINITY
   /**
    * True if the last number was reserved soon after a commit. Another reservation is then likely to follow soon, so
    * confirmations are held back to be sent with it.
@@ -80,8 +72,7 @@ export class Confirmations {
     this.#entries.add(entry)
     this.#ports.keep(done)
     this.#addedMs = nowMs
-    if (this.#isBusy && nowMs >= this.#pausedUntilMs)
-      this.#timer ??= this.#ports.clock.setTimer(this.#sendDue, WAIT_MS)
+    if (this.#isBusy) this.#timer ??= this.#ports.clock.setTimer(this.#sendDue, WAIT_MS)
     else this.#send(entry)
     return true
   }
@@ -118,8 +109,7 @@ export class Confirmations {
 
   #reserve(request: Reserve, options: CallOptions, finish: Finish): Promise<unknown> {
     const { clock, call } = this.#ports
-    const sinceMs = clock.now()
-    this.#isBusy = sinceMs - this.#addedMs < WAIT_MS
+    this.#isBusy = clock.now() - this.#addedMs < WAIT_MS
     const carried: Entry[] = []
     for (const entry of this.#entries)
       if (entry.state === 'waiting' && isSameCounter(entry.number, request)) carried.push(entry)
@@ -128,7 +118,6 @@ export class Confirmations {
     for (const entry of carried) entry.state = 'carried'
     const confirm = carried.map(({ number: { value, id } }) => ({ value, id }))
     const onAnswer = (result: ResultOf<'sequence.reserve'>): unknown => {
-      if (result.confirmed === undefined) this.#pausedUntilMs = clock.now() + PAUSE_MS
       for (const entry of carried) {
         if (result.confirmed === carried.length) this.#end(entry)
         else this.#send(entry)
@@ -137,9 +126,7 @@ export class Confirmations {
     }
     return call({ ...request, confirm } as AnyRequest, options, onAnswer).catch((error: unknown) => {
       for (const entry of carried) this.#send(entry)
-      if (!(error instanceof RefusedError && error.code === 'levelTooLow')) throw error
-      this.#pausedUntilMs = clock.now() + PAUSE_MS
-      return call(request as AnyRequest, this.#remainingOptions(options, sinceMs), finish)
+      throw error
     })
   }
 

@@ -59,7 +59,7 @@ export function emptyNamespace(): Promise<{ addresses: string[]; namespace: stri
  * test.
  *
  * @throws TrancaError `invalid` for a wrong option, or if eight namespaces from earlier calls with options are not
- *   closed yet; `levelTooLow` if the command `tranca` is too old; `unreachable` if the member does not start
+ *   closed yet; `unreachable` if the member does not start
  */
 export function emptyNamespace(options: EmptyNamespaceOptions): Promise<TestNamespace>
 export async function emptyNamespace(options?: EmptyNamespaceOptions): Promise<object> {
@@ -129,8 +129,6 @@ async function startMember(): Promise<Member> {
   return {
     addresses: facts.addresses,
     async set(settings) {
-      if (facts.settings === undefined)
-        throw new TrancaError('levelTooLow', `${COMMAND} takes no products or date: expected a newer tranca`)
       child.stdin.write(`${JSON.stringify(settings)}\n`)
       const answer = await read()
       if (answer === undefined) throw new TrancaError('unreachable', `${COMMAND} has ended`)

@@ -55,7 +55,7 @@ export interface LicenseOptions extends CallOptions, LicenseFor {
   readonly about?: LicenseAbout
   /**
    * True if the license unit is for a request to a service, and not for a person. Such a unit is never shared with
-   * another check-out, and is never a unit assigned to a named user. Members below feature level 8 ignore this option.
+   * another check-out, and is never a unit assigned to a named user.
    */
   readonly isRequest?: boolean
   /**
@@ -131,9 +131,7 @@ class HeldUnits extends Held {
     result: Pick<HeldUnits, 'grant' | 'units' | 'token'>,
   ) {
     const { grant, units, token } = result
-    const holding = holdingsOf(caller).add({ kind: 'license', owner, keys: [grant], token })
-    const followed = caller.holdings === undefined ? caller.follow?.(owner, result).signal : undefined
-    followed?.addEventListener('abort', () => holding.lose(followed.reason), { once: true })
+    const holding = holdingsOf(caller).add({ kind: 'license', owner, keys: [grant] })
     super(holding)
     this.#holding = holding
     this.#caller = caller

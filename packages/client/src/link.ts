@@ -426,11 +426,6 @@ export class Link {
   }
 
   #onWelcome(welcome: Welcome): void {
-    // Reject a node that does not support requests on behalf of another client. Such an older node would run the
-    // requests with the gateway's own identity and all its rights.
-    if (this.#hello.behalf !== undefined && !welcome.features.includes('behalf')) {
-      return this.#fail('the node is older and cannot tell for whom this gateway speaks')
-    }
     this.#welcome = welcome
     this.status = 'ready'
     this.leader = hintOf(welcome.leader)

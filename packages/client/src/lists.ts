@@ -61,8 +61,8 @@ export async function* pagesOf<N extends PagedName>(
  * total, the rows beyond the limit are read and counted.
  *
  * @param field the name of the array in the response that has the rows
- * @param options `limit` is the most rows to return (default: all). `where` repeats the request's filter in the client,
- *   for members that ignore that filter.
+ * @param options `limit` is the most rows to return (default: all). `where` selects the rows to keep. It is called for
+ *   each row that is read.
  * @returns the rows, the total, and in `last` the last page that was read
  */
 export async function collect<N extends PagedName, F extends ListOf<N>>(

@@ -90,7 +90,7 @@ export class LockLease {
    * If the same key already holds the lease, the duration starts again. After an error other than a refusal, the lease
    * may be held; call {@link release} to end it.
    *
-   * @throws RefusedError `held`, `timeout`, `lockDelay`; `levelTooLow` if the cluster is below feature level 8
+   * @throws RefusedError `held`, `timeout`, `lockDelay`
    */
   async acquire(durationMs: number, given: AcquireLeaseOptions = {}): Promise<void> {
     checkOptions('lock.acquire', given, '{ waitMs }')

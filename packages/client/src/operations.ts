@@ -1,10 +1,9 @@
 import {
-  type OperationName as CurrentName,
   encodeRequest,
   type FieldsOf,
-  type FormerName,
   limits,
   type Operation,
+  type OperationName,
   operations,
   ProtocolError,
   type ResultOf,
@@ -12,20 +11,17 @@ import {
 } from '@tranca/protocol'
 import { InvalidRequestError } from './errors.ts'
 
-/** The name of a protocol operation: either its current name, or a name from an earlier release. */
-export type OperationName = CurrentName | FormerName
-
 /**
  * A request as a caller writes it: `op` and the fields of that operation. Fields that have a default may be omitted.
  */
 export type RequestOf<N extends OperationName> = { readonly op: N } & FieldsOf<N>
 
 /** The union of all request types, discriminated by `op`. */
-export type AnyRequest = { [N in CurrentName]: RequestOf<N> }[CurrentName]
+export type AnyRequest = { [N in OperationName]: RequestOf<N> }[OperationName]
 
 export type AnyOperation = Operation
 
-export type { ResultOf }
+export type { OperationName, ResultOf }
 
 /**
  * Returns the definition of the operation with this name, or undefined if this version of the protocol has no such

@@ -83,8 +83,8 @@ export interface SessionOptions extends ConnectOptions {
   readonly lockDelayMs?: number
   /**
    * The limit on record codes (keys of new ERP records) that the session may have reserved at one time. At most
-   * 100,000. Default: 20. From the cluster's feature level 9 on, the value 20 is special: each owner in the session may
-   * reserve 20 codes. Any other value limits the session as a whole.
+   * 100,000. Default: 20. The value 20 is special: each owner in the session may reserve 20 codes. Any other value
+   * limits the session as a whole.
    */
   readonly codesMax?: number
   /** How long `close` waits for the cluster's response. Default: 5 s. */

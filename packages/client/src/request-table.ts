@@ -48,7 +48,6 @@ export class RequestTable {
   constructor(parts: Parts) {
     this.#parts = parts
     this.#draws = new SharedDraws({
-      clock: parts.settings.clock,
       send: (pending) => void this.#enter(pending),
       undo: (pending, result) => this.undo(pending, result),
     })

@@ -72,8 +72,7 @@ export class Seat {
    * 1 s, and at most 7 days. Call it for each request of the user. After an error other than a refusal, the seat may be
    * held.
    *
-   * @throws RefusedError `exhausted`, `coolDown` and the other refusals of a license; `levelTooLow` if the cluster is
-   *   below feature level 9
+   * @throws RefusedError `exhausted`, `coolDown` and the other refusals of a license
    */
   async acquire(durationMs: number, options: CallOptions = {}): Promise<SeatGrant> {
     const request = {

@@ -2,7 +2,6 @@ import { limits, withoutBlankEnds } from '@tranca/protocol'
 import type { Caller, CallOptions } from './caller.ts'
 import { releaseAtEnd } from './disposal.ts'
 import { Ending } from './ending.ts'
-import { RefusedError } from './errors.ts'
 import { Held } from './holding/held.ts'
 import type { Holding } from './holding/holding.ts'
 import { holdingsOf } from './holding/holdings.ts'
@@ -39,7 +38,7 @@ export interface SequenceTerms extends Omit<SequenceOptions, 'spec'> {
    * A function that checks whether a stored document already has the given number. The client calls it when the
    * number's database transaction did not commit, except for numbers that are rolled back together as a block. If it
    * returns true, the client asks the cluster to set the number aside instead of issuing it again. The cluster does so
-   * from feature level 8 on, while the counter has fewer than 1,000 numbers in doubt.
+   * while the counter has fewer than 1,000 numbers in doubt.
    */
   readonly hasDocument?: (number: SequenceNumber) => boolean | PromiseLike<boolean>
 }
@@ -323,17 +322,14 @@ export class Sequence {
 
   /**
    * @internal Reserves at least one and at most `count` numbers with one request. The session does not track these
-   *   reservations, so their loss is not signaled. A cluster below feature level 6 reserves only one number.
+   *   reservations, so their loss is not signaled.
    */
   async reserveUpTo(count: number, options: Terms, inPeriod?: string): Promise<Reservation[]> {
     const request = {
       ...this.#reserving(options),
       ...(inPeriod && { scope: { ...this.scope, period: inPeriod } }),
     }
-    const first = await this.#caller.call({ ...request, count }, options).catch((error: unknown) => {
-      if (!(error instanceof RefusedError && error.code === 'levelTooLow')) throw error
-      return this.#caller.call(request, options)
-    })
+    const first = await this.#caller.call({ ...request, count }, options)
     const { period, row, more = [] } = first
     return [first, ...more].map(
       ({ value, prefix, reissued, id }) =>
@@ -372,7 +368,7 @@ export class Sequence {
         if (name !== this.name || !isSame(scope.company, company) || !isSame(scope.branch, branch)) continue
         if (period !== undefined && period !== '' && scope.period !== period) continue
         // Use the company and branch exactly as the cluster reports them for the number. They may differ from those of
-        // this `Sequence` object, because an earlier version stored them with surrounding spaces.
+        // this `Sequence` object, because a stored counter can have them with surrounding spaces.
         found.push(
           new NumberInDoubt(this.#caller, new Sequence(this.#caller, this.owner, name, scope), number),
         )

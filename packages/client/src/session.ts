@@ -317,14 +317,6 @@ export class Session extends EventEmitter<SessionEvents> implements Caller {
     return this.#keepRunning?.during(promise) ?? promise
   }
 
-  /** @deprecated Use {@link holdings}. */
-  follow(
-    owner: string,
-    grant: { readonly grant: number; readonly token: number },
-  ): { readonly signal: AbortSignal } {
-    return this.#holdings.add({ kind: 'license', owner, keys: [grant.grant], token: grant.token })
-  }
-
   giveBack(request: RequestOf<'license.checkin'>): Promise<ResultOf<'license.checkin'>> {
     return this.#givingBack.add(request)
   }

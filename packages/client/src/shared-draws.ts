@@ -1,15 +1,9 @@
 import { isDeepStrictEqual } from 'node:util'
 import { limits } from '@tranca/protocol'
-import type { Clock } from './clock.ts'
 import { InvalidRequestError, RefusedError } from './errors.ts'
 import type { AnyRequest, RequestOf, ResultOf } from './operations.ts'
 import { NO_ID, Pending } from './requests.ts'
 
-/**
- * The time for which number reservations are sent one by one instead of in batches. It applies after a cluster has
- * shown that it does not support batches (below feature level 7), by serving only the first reservation of one.
- */
-const PAUSE_MS = 60_000
 /**
  * The fields that must be equal for number reservations to be batched into one request. These are all fields of a
  * single reservation except `owner` and `confirm`.
@@ -20,7 +14,6 @@ type Reserve = RequestOf<'sequence.reserve'>
 type Reserved = ResultOf<'sequence.reserve'>
 
 interface Ports {
-  readonly clock: Clock
   /** Assigns a request id to the request, and sends it. */
   send(pending: Pending): void
   undo(pending: Pending, result: Reserved): void
@@ -39,7 +32,6 @@ export class SharedDraws {
   size = 0
   readonly #ports: Ports
   #unsent: Pending[] = []
-  #pausedUntilMs = Number.NEGATIVE_INFINITY
 
   constructor(ports: Ports) {
     this.#ports = ports
@@ -65,14 +57,14 @@ export class SharedDraws {
    *   never sent
    */
   flush(isConnected: boolean): void {
-    const { clock, send } = this.#ports
+    const { send } = this.#ports
     const draws = this.take()
-    if (draws.length < 2 || !isConnected || clock.now() < this.#pausedUntilMs) return draws.forEach(send)
+    if (draws.length < 2 || !isConnected) return draws.forEach(send)
     for (const group of groupsOf(draws)) send(group.length === 1 ? group[0]! : this.#share(group))
   }
 
   #share(draws: readonly Pending[]): Pending {
-    const { clock, send, undo } = this.#ports
+    const { send, undo } = this.#ports
     const [first, ...others] = draws.map(({ request }) => request as Reserve)
     // The table of pending requests counts a batched request as one. Add the batch's other reservations to `size`, so
     // that the limit on pending requests covers them too.
@@ -82,7 +74,6 @@ export class SharedDraws {
       this.size -= others.length
       const { more, ...own } = answer as Reserved
       const { confirmed: _, ...common } = own
-      if (more === undefined) this.#pausedUntilMs = clock.now() + PAUSE_MS
       const results = [own, ...(more ?? []).map((number) => ({ ...common, ...number }))]
       for (const [at, draw] of draws.entries()) {
         const result = results[at]

@@ -4,8 +4,8 @@ import type { Link } from './link.ts'
  * Compares the Raft terms that the nodes on two connections report. The result is positive if `one` reports the later
  * term, and negative if `other` does.
  *
- * The result is 0 if the terms are equal or cannot be compared: earlier releases report no term, and a restore of the
- * cluster starts a new history of terms.
+ * The result is 0 if the terms are equal or cannot be compared: a node that knows no leader reports no term, and a
+ * restore of the cluster starts a new history of terms.
  */
 export function compareTerms(one: Link, other: Link): number {
   if (one.term === undefined || other.term === undefined) return 0

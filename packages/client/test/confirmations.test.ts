@@ -45,15 +45,13 @@ async function busy(answer: (request: Reserve) => object) {
   return { draw, commit, pass, sent }
 }
 
-const refuse = (cause: 'levelTooLow' | 'overflow') => () => {
+const refuse = (cause: 'overflow') => () => {
   throw new RefusedError('sequence.reserve', cause, {})
 }
 
 for (const [cluster, answer, expected] of [
   ['confirms it', () => ({ confirmed: 1 }), []],
   ['has not found it', () => ({ confirmed: 0 }), ['confirm 2']],
-  ['does not know the field', () => ({}), ['confirm 2', 'confirm 3']],
-  ['has a lower level', refuse('levelTooLow'), ['confirm 2', 'reserve', 'confirm 3']],
 ] as const) {
   await t.test(`a cluster that ${cluster}`, async (t) => {
     const { draw, commit, sent } = await busy(answer)

@@ -109,8 +109,6 @@ export class FakeCluster {
   oldestRevision = 1
   /** A new leader tells only the others' clients. */
   leaderIsShy = false
-  /** False: the members are of an earlier release. */
-  namesTerms = true
   /**
    * The virtual IP address through which clients connect, if any. A node's greeting gives it as the leader's address.
    */
@@ -419,7 +417,7 @@ export class FakeCluster {
   }
 
   #namedTerm(): number | undefined {
-    return this.namesTerms && this.leader ? this.#term : undefined
+    return this.leader ? this.#term : undefined
   }
 
   #tellAll(): void {

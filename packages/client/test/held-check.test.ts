@@ -25,13 +25,11 @@ t.test('after a resume, a lock with more names than one request takes is checked
   t.strictSame(sizes, [limits.heldAskedMax, limits.heldAskedMax, 100, 1])
 })
 
-t.test('of licenses that share a token, only the one that the event names is lost', async (t) => {
+t.test('of an owner’s licenses, only the one that the event names is lost', async (t) => {
   const { signal } = new AbortController()
   const holdings = new Holdings({ clock: systemClock, signal, queuedMax: 1, isGuaranteed: () => true })
-  const all = [1, 2].map((grant) => holdings.add({ kind: 'license', owner: 'ana', keys: [grant], token: 7 }))
+  const all = [1, 2].map((grant) => holdings.add({ kind: 'license', owner: 'ana', keys: [grant] }))
   const held = () => all.map(({ isHeld }) => isHeld)
-  holdings.revoked({ owner: 'ana', token: 7, reason: 'forced', grant: 2 })
+  holdings.revoked({ owner: 'ana', reason: 'forced', grant: 2 })
   t.strictSame(held(), [true, false])
-  holdings.revoked({ owner: 'ana', token: 7, reason: 'forced' })
-  t.strictSame(held(), [false, false], 'an older member names no grant')
 })

@@ -13,8 +13,7 @@ function table(ask?: (held: Parameters<AskHeld>[0]) => Promise<object>) {
   const { signal } = new AbortController()
   const options = { clock: world, signal, queuedMax: 10, isGuaranteed: () => true }
   const holdings = new Holdings(ask === undefined ? options : { ...options, ask: ask as AskHeld })
-  const license = (owner: string, grant: number) =>
-    holdings.add({ kind: 'license', owner, keys: [grant], token: grant })
+  const license = (owner: string, grant: number) => holdings.add({ kind: 'license', owner, keys: [grant] })
   return { world, holdings, license }
 }
 
@@ -24,7 +23,7 @@ const fateOf = ({ isHeld, error }: { isHeld: boolean; error: unknown }): string 
 t.test('a revocation fires the signal of that grant only, also if it is read later', async (t) => {
   const { holdings, license } = table()
   const [first, second] = [license('u', 1), license('u', 2)]
-  holdings.revoked({ owner: 'u', token: 1, reason: 'idle' })
+  holdings.revoked({ owner: 'u', grant: 1, reason: 'idle' })
   const { code, detail } = first.signal.reason
   t.strictSame([code, detail], ['unknownGrant', { grant: 1, reason: 'idle' }])
   t.equal(second.signal.aborted, false)
@@ -105,14 +104,6 @@ t.test('a repeated request that goes on waiting does not hide a loss', async (t)
   t.equal(fateOf(held), 'unknown', 'a second resume does not extend the wait')
 })
 
-t.test('an older member only counts: a kind of which nothing is left is lost', async (t) => {
-  const { world, holdings, license } = table(async () => ({ locks: 0, grants: 1 }))
-  const held = [holdings.add({ kind: 'lock', owner: 'u', keys: ['a'] }), license('u', 1)]
-  holdings.resumed()
-  await world.pass(1)
-  t.strictSame(held.map(fateOf), ['unknown', 'held'])
-})
-
 t.test('the time of a reservation counts from its request, and goes on in a sleep', async (t) => {
   const { world, holdings } = table()
   holdings.done({ op: 'session.renew' }, { atMs: world.now() - 1_000, epoch: 0 })
@@ -129,7 +120,7 @@ t.test('with emergency mode, a revoked license ends, and one of a lost session s
   const steady = [1, 2].map(
     (at) => new EmergencyAwareGrant('u', { wanted: 10, options: {}, grant: license('u', at) as never }),
   )
-  holdings.revoked({ owner: 'u', token: 1, reason: 'forced' })
+  holdings.revoked({ owner: 'u', grant: 1, reason: 'forced' })
   holdings.end(new Error('lost'))
   t.strictSame(
     steady.map(({ isHeld, lossReason }) => [isHeld, lossReason]),

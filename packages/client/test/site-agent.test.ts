@@ -12,7 +12,6 @@ interface World {
   /** Units that the site has: of which product, for how long, and whether they were given back. */
   readonly units?: readonly { product: number; unit: number; leftMs: number; returned: boolean }[]
   readonly endMs?: number
-  readonly refused?: readonly { product: number; units: number }[]
   readonly demand?: readonly { products: number[]; units: number }[]
   readonly max?: number
   /** Throws what the center answers. */
@@ -20,15 +19,7 @@ interface World {
 }
 
 /** An agent between a center and a site that take no more in one request than the protocol allows. */
-function agentIn({
-  shares,
-  units = [],
-  endMs = calendarMs + 365 * 24 * hourMs,
-  borrow,
-  refused,
-  demand,
-  max,
-}: World) {
+function agentIn({ shares, units = [], endMs = calendarMs + 365 * 24 * hourMs, borrow, demand, max }: World) {
   const done = { lent: [] as string[], until: [] as number[], returned: 0, givenUp: 0, sessions: 0 }
   const bounded = <T>(all: readonly T[]): readonly T[] => {
     if (all.length > wireLimits.siteUnitsMax) throw new Error(`${all.length} in one request`)
@@ -39,7 +30,6 @@ function agentIn({
       site: 'curitiba',
       cluster: '1-9f3c',
       returns: 0,
-      refused,
       demand,
       units: units.map((unit) => ({ ...unit, issuedMs: 1 })),
     }),
@@ -51,10 +41,8 @@ function agentIn({
         queued: 0,
       })),
     }),
-    // A cluster of the release before.
-    'site.check': () => {
-      throw new RefusedError('site.check', 'unknownOperation', {})
-    },
+    'site.check': () => ({}),
+    'site.terms': () => ({}),
     'license.validity': () => ({ calendarMs, endMs }),
     'site.lend': ({ tokens }: { tokens: string[] }) => done.lent.push(...bounded(tokens)),
     'site.giveBack': (asked: { units: object[] }) => {
@@ -156,7 +144,7 @@ await t.test('a unit that the center loses soon is lent until then', async (t) =
 
 await t.test('one look fetches a unit for each refused user, up to the maximum', async (t) => {
   const morning = (units: number) =>
-    agentIn({ shares: { 4000: 0 }, max: 12, refused: [{ product: 4000, units }] })
+    agentIn({ shares: { 4000: 0 }, max: 12, demand: [{ products: [4000], units }] })
   t.match(await morning(7).agent.look(), { lent: 8 })
   t.match(await morning(500).agent.look(), { lent: 12 })
 })

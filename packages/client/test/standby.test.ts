@@ -240,17 +240,6 @@ await t.test('a silent leader is left as soon as another member leads in a highe
   await kit.world.until(session.close())
 })
 
-await t.test('members of an earlier release name no term: the silence decides', async (t) => {
-  const kit = fakeCluster()
-  kit.cluster.namesTerms = false
-  const session = await open(kit)
-  await answeredWithoutDial(t, kit, defaultLimits.probeMs + defaultLimits.silenceMs, () => {
-    kit.cluster.freeze(20)
-    return answerMs(kit, session)
-  })
-  await kit.world.until(session.close())
-})
-
 await t.test('a claim of an earlier term, or of another incarnation, moves no session', async (t) => {
   const kit = fakeCluster()
   const [, stale, stranger] = kit.cluster.nodes

@@ -21,7 +21,7 @@ t.test('after the guard, the compiler checks codes and details', async (t) => {
   t.equal(held.detail.holders.length, 1)
 })
 
-t.test('a program that was written for the fields of 0.4.0 compiles', async (t) => {
+t.test('a program can extend the error class, and read codes and details without the guard', async (t) => {
   class OwnError extends TrancaError {
     override readonly code: string = 'own'
   }

@@ -7,7 +7,6 @@ import { findingText } from '../findings.ts'
 import { retirementOf } from '../machine/retired.ts'
 import { Texts } from '../texts/index.ts'
 import { deliver, sendSignOfLife } from './deliver.ts'
-import { withCurrentKeys } from './keys.ts'
 import { type Letter, letterOf, testLetter } from './letter.ts'
 import {
   type Failure,
@@ -173,7 +172,7 @@ class Run {
       if (isEmpty(news)) return true
       const isAccepted = await this.send(target, letterOf(news, this.texts, this.#own, assessment))
       const attempt = { target: targetId(target), member: this.#own.id, nowMs, isAccepted }
-      const receipts = receiptsOf(news, this.#receiptsOf(target, now), attempt)
+      const receipts = receiptsOf(news, this.#receiptsOf(target), attempt)
       memory.update({ receipts: merged([...memory.own.receipts, ...receipts]) })
       return isAccepted
     })
@@ -182,7 +181,7 @@ class Run {
 
   /** After a failure, each run tries that target again. A letter that arrives ends the failure, so it says that. */
   #newsFor(target: Target, now: Now): News {
-    const receipts = this.#receiptsOf(target, now)
+    const receipts = this.#receiptsOf(target)
     const failure = this.memory.own.failures.find((each) => each.target === targetId(target))
     if (failure === undefined) return newsFor(target, receipts, now)
     const { id, members } = this.#own
@@ -202,10 +201,9 @@ class Run {
     return members.find(({ id }) => id === member)?.name
   }
 
-  #receiptsOf(target: Target, { troubles }: Now) {
+  #receiptsOf(target: Target) {
     const id = targetId(target)
-    const receipts = this.memory.own.receipts.filter((receipt) => receipt.target === id)
-    return merged(withCurrentKeys(receipts, troubles))
+    return merged(this.memory.own.receipts.filter((receipt) => receipt.target === id))
   }
 
   async #attempt(receiver: Omit<Failure, 'reason'>, delivery: () => Promise<void>): Promise<boolean> {

@@ -7,7 +7,7 @@ export interface Trouble {
   readonly key: string
   readonly severity: 'warn' | 'bad'
   readonly text: string
-  /** Absent in the memory of an older release. */
+  /** A state file may lack it. */
   readonly topic?: Topic | undefined
   /** `outage`: it keeps ERPs from being served. `past`: it is over already, so it is sent at once, and never solved. */
   readonly nature?: 'outage' | 'past' | undefined

@@ -2,9 +2,9 @@ import { createHash } from 'node:crypto'
 import { readFileSync, rmSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { writeWhole } from '@tranca/certificates'
+import { withoutCauses } from '@tranca/health/internal'
 import { z } from 'zod'
 import type { Io } from '../io.ts'
-import { withCurrentKeys } from './keys.ts'
 import type { Memory, Trouble } from './memory.ts'
 
 const trouble = z.object({
@@ -42,8 +42,8 @@ const current = z.object({
   ),
 })
 
-/** Until 93a27179: a list for each target, by its whole address. */
-const older = z.record(
+/** Version 1 of the state file: a list for each target, by its whole address. */
+const version1 = z.record(
   z.string(),
   z.array(trouble.extend({ sinceMs: z.number(), isTold: z.boolean(), isOver: z.boolean() })),
 )
@@ -61,15 +61,23 @@ export function textOf(memory: Memory): string {
 export function parseMemory(text: string): Memory | undefined {
   try {
     const value: unknown = JSON.parse(text)
-    return current.safeParse(value).data ?? fromOlder(older.parse(value))
+    return current.safeParse(value).data ?? fromVersion1(version1.parse(value))
   } catch {
     return undefined
   }
 }
 
-function fromOlder(targets: z.infer<typeof older>): Memory {
+/**
+ * In version 1, the key of a member's own problem is an English sentence, which no trouble has as its key today. Such an
+ * entry is left out, so that the problem is announced again, and is not reported as solved.
+ */
+const KEY_IN_WORDS = /^(complaint|warning) \S+ [^#]/
+
+function fromVersion1(targets: z.infer<typeof version1>): Memory {
   const all = Object.entries(targets).flatMap(([name, list]) =>
-    withCurrentKeys(list, []).map((known) => ({ ...known, target: idOf(name) })),
+    list
+      .filter(({ key }) => !KEY_IN_WORDS.test(key))
+      .map((known) => ({ ...known, key: withoutCauses(known.key), target: idOf(name) })),
   )
   return {
     serial: 0,

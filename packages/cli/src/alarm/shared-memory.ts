@@ -70,7 +70,7 @@ export class SharedMemory {
     }
   }
 
-  /** Returns the answers in the order of the nodes' ids. A node of an older release refuses the request. */
+  /** Returns the answers in the order of the nodes' ids. A node that fails to answer is left out. */
   async #exchange(request: { report?: ReturnType<typeof reportOf>; wantsTurn?: boolean }) {
     if (this.#nodes === undefined) return []
     const { admin, reports } = this.#nodes

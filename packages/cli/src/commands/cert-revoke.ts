@@ -1,6 +1,6 @@
 import { certificatesIn } from '@tranca/certificates'
 import type { ResultOf } from '@tranca/client'
-import { CREDENTIAL_LIST_LEVEL, collect } from '@tranca/client/internal'
+import { collect } from '@tranca/client/internal'
 import { readSecret, readText } from '@tranca/tool/saved-file'
 import type { Command } from 'commander'
 import { type Kit, leaf } from '../command-kit.ts'
@@ -208,14 +208,6 @@ async function credentialIn({ texts }: Context, name: string, file: string): Pro
 
 /** An empty list, or a revocation without any effect, would look like success. */
 async function mustKeepList(context: Context): Promise<void> {
-  const [{ status }, principal] = await context.withAdmin(
-    async (admin) => [await admin.request({ op: 'status' }), await admin.principal()] as const,
-  )
-  if (principal?.name === '') throw new CliError('NO_CREDENTIALS', 'the cluster asks for no credentials')
-  const level = status.featureLevel ?? 1
-  if (level < CREDENTIAL_LIST_LEVEL)
-    throw new CliError('NO_CLIENT_LIST', `the cluster is at feature level ${level}`, {
-      level,
-      needs: CREDENTIAL_LIST_LEVEL,
-    })
+  const principal = await context.withAdmin((admin) => admin.principal())
+  if (principal.name === '') throw new CliError('NO_CREDENTIALS', 'the cluster asks for no credentials')
 }

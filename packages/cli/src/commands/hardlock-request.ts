@@ -1,6 +1,5 @@
 import { existsSync, writeFileSync } from 'node:fs'
 import type { NodeStatus } from '@tranca/client'
-import { CLONE_IN_KEY_LEVEL } from '@tranca/client/internal'
 import {
   type ClusterRequest,
   clusterTermText,
@@ -35,10 +34,6 @@ export async function requestAllTpms(context: Context, { out: file }: { out?: st
   if (file === undefined)
     throw new CliError('USAGE', '--out is absent', { message: texts.get('say.tpmsNeedOut') })
   const { best, answered } = await statusOfMembers(context)
-  if (best.featureLevel < CLONE_IN_KEY_LEVEL) {
-    const detail = { needs: CLONE_IN_KEY_LEVEL, level: best.featureLevel }
-    throw new CliError('levelTooLow', 'not all members run this version', detail)
-  }
   const members = best.members.flatMap(({ id, name }) =>
     tpmsOf(
       name,

@@ -1,6 +1,6 @@
-import { RefusedError, type ResultOf } from '@tranca/client'
-import { addDays, type KeyBody, type LicenseKey } from '@tranca/license-key'
-import { displacesEarly, extraUnitsOf } from '@tranca/license-key/internal'
+import type { ResultOf } from '@tranca/client'
+import { addDays, type KeyBody } from '@tranca/license-key'
+import { extraUnitsOf } from '@tranca/license-key/internal'
 import type { Context } from '../context.ts'
 
 export type ScheduleShown = Pick<ResultOf<'license.validity'>, 'validUntil' | 'upcoming'>
@@ -36,15 +36,4 @@ export function sayReplaced({ out, texts }: Context, body: KeyBody, shown: Resul
     const from = validFrom > body.validFrom ? validFrom : body.validFrom
     out.line(texts.get('say.keyReplacesWaiting', { serial, day: from }))
   }
-}
-
-/** A leader of an older release would put a key that begins later in force at once. Its dry run names no day. */
-export function refuseEarlyKey(
-  body: KeyBody,
-  dryRun: ResultOf<'key.install'>,
-  shown: ResultOf<'key.show'>,
-): void {
-  if (body.kind !== 'license' || shown.body === '' || dryRun.startsOn !== undefined) return
-  if (!displacesEarly(body, JSON.parse(shown.body) as LicenseKey, shown.validity.calendarMs)) return
-  throw new RefusedError('key.install', 'levelTooLow', { validFrom: body.validFrom })
 }

@@ -13,7 +13,7 @@ import { readGiven } from '../given-files.ts'
 import { readKey } from '../key-file.ts'
 import { addKeyService } from './activation.ts'
 import { sayChanges } from './key-changes.ts'
-import { refuseEarlyKey, sayExtraUnits, sayReplaced } from './key-schedule.ts'
+import { sayExtraUnits, sayReplaced } from './key-schedule.ts'
 import { previewField, sayPreview } from './license-preview.ts'
 import { sayValidated, sayValidity } from './validity-line.ts'
 
@@ -107,7 +107,6 @@ async function show(context: Context): Promise<void> {
   const { out } = context
   const found = await context.ask({ op: 'key.show' })
   const body = found.body === '' ? undefined : (JSON.parse(found.body) as LicenseKey)
-  // Members of the first release do not know the read, and their keys have no such id.
   const hasId = isInstallationId(found.validity.installationId)
   const mark = hasId ? (await context.ask({ op: 'activation.get' })).mark : undefined
   out.data({ ...found, body: body ?? null, ...(mark && { mark }) }, () => {
@@ -188,7 +187,6 @@ async function install(
   await context.withAdmin(async (admin) => {
     const preview = await admin.request({ op: 'key.install', file, dryRun: true })
     const before = await admin.request({ op: 'key.show' })
-    refuseEarlyKey(body, preview, before)
     const news = {
       preview,
       before: before.body === '' ? undefined : (JSON.parse(before.body) as KeyBody),
@@ -201,7 +199,7 @@ async function install(
         out.say('say.vendorKeyChanges', { from: before.keyId, to: keyId })
       if (preview.provers?.length === 0) out.say('say.noProvers')
     }
-    const effects = preview.preview ?? 'older'
+    const effects = preview.preview!
     if (out.form === 'table') sayNews()
     sayPreview(context, effects, options.dryRun)
     if (options.dryRun) return out.data(preview, () => out.say('say.dryRun'))

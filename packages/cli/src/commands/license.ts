@@ -1,4 +1,4 @@
-import { licenseFields, ruleText, variantOf } from '@tranca/messages'
+import { LICENSE_HOLDERS_MAX, licenseFields, ruleText, variantOf } from '@tranca/messages'
 import type { Command } from 'commander'
 import type { Cell } from '../columns.ts'
 import { group, type Kit, leaf } from '../command-kit.ts'
@@ -9,7 +9,7 @@ import { exitCodes } from '../exit-codes.ts'
 import { collectFor } from '../lists.ts'
 import { wholeNumber } from '../numbers.ts'
 import type { ColumnName } from '../output.ts'
-import { rowLimit, warnOfCut, warnOfMore } from '../pages.ts'
+import { rowLimit, warnOfMore } from '../pages.ts'
 import { addLicenseAdmin } from './license-admin.ts'
 import { addLicenseBorrow } from './license-borrow.ts'
 import {
@@ -263,7 +263,8 @@ async function explain(context: Context, options: ExplainOptions, wanted: string
       out.line(texts.get('say.holdersAway'))
       out.line(texts.get('say.seeLoans'))
     }
-    warnOfCut(out, 'licenseHolders', found.holders, undefined)
+    if (found.holders.length >= LICENSE_HOLDERS_MAX)
+      out.warn('say.perhapsCut', { shown: found.holders.length })
   })
   if (!isGranted) throw new Exit(exitCodes.refused)
 }

@@ -93,8 +93,8 @@ export function addLock(kit: Kit, program: Command): void {
         )
         queueTable(context, found.queue)
       })
-      warnOfCut(out, 'holders', found.holders, found.holderCount)
-      warnOfCut(out, 'entries', found.queue, found.queueLength)
+      warnOfCut(out, found.holders, found.holderCount)
+      warnOfCut(out, found.queue, found.queueLength)
     },
   )
   lockLeaf(
@@ -170,10 +170,7 @@ async function listLocks(context: Context, prefix: string, limit: number, queued
   await printList(context, {
     limit,
     read: (collect, admin, namespace) =>
-      collect(admin, { op: 'lock.list', namespace, prefix, ...(queued && { queued }) }, 'locks', {
-        limit,
-        where: (lock) => !queued || lock.queued > 0,
-      }),
+      collect(admin, { op: 'lock.list', namespace, prefix, ...(queued && { queued }) }, 'locks', { limit }),
     columns: ['name', 'mode', 'token', 'holders', 'queued', 'wait'],
     cells: (lock) => [
       lock.name,

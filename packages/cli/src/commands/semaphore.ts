@@ -84,8 +84,8 @@ export function addSemaphore(kit: Kit, program: Command): void {
         )
         queueTable(context, found.queue)
       })
-      warnOfCut(out, 'holders', found.holders, found.holderCount)
-      warnOfCut(out, 'entries', found.queue, found.queueLength)
+      warnOfCut(out, found.holders, found.holderCount)
+      warnOfCut(out, found.queue, found.queueLength)
     },
   )
   addTakeAway(kit, semaphore, 'semaphore')

@@ -1,5 +1,3 @@
-// Warnings of `sequence gaps` that keep a person from declaring a used number, or from missing a gap.
-import { RefusedError } from '@tranca/client'
 import { collect, pagesOf } from '@tranca/client/internal'
 import type { GapSeen } from '@tranca/client/inutnfe'
 import { confirm } from '../confirm.ts'
@@ -17,15 +15,9 @@ export async function checkDifferences(
   gaps: readonly Pick<GapSeen, 'scope'>[],
 ): Promise<boolean> {
   const { namespace, io, out, texts } = context
-  const { rows } = await context
-    .withAdmin((admin) =>
-      collect(admin, { op: 'sequence.reconciliations', namespace, prefix: name }, 'reconciliations'),
-    )
-    .catch((error: unknown) => {
-      // A leader of an older release stores no comparisons.
-      if (error instanceof RefusedError && error.code === 'unknownOperation') return { rows: [] }
-      throw error
-    })
+  const { rows } = await context.withAdmin((admin) =>
+    collect(admin, { op: 'sequence.reconciliations', namespace, prefix: name }, 'reconciliations'),
+  )
   const hasDifferences = rows
     .filter((row) => row.name === name && row.differences > 0)
     .some((row) => gaps.some(({ scope }) => scope.company === row.company && scope.branch === row.branch))

@@ -184,7 +184,6 @@ async function run(
     ...repeatedFlags({ ...chosen, namespace: context.namespace, forget: false, ...more }),
   ]
   context.out.data(result, () => show(context, result, limit, again()))
-  if (!result.isRecorded) context.out.warn('reconcile.notRecorded')
   if (result.hasEarlierDifferences)
     context.io.stderr.write(reconcileAdvice(context, 'reconcile.earlier', again({ forget: true })))
   if (!result.isClean) throw new Exit(exitCodes.refused)
@@ -206,7 +205,7 @@ function show(context: Context, result: Reconciliation, limit: number, again: re
   )
   const placeOf = ({ scope }: (typeof counters | typeof differences | typeof doubts)[number]) =>
     parts.map((part) => scope[part])
-  const sum = (field: 'documents' | 'differences' | 'inFlight' | 'foreign' | 'unchecked') =>
+  const sum = (field: 'documents' | 'differences' | 'inFlight' | 'foreign') =>
     counters.reduce((total, counter) => total + counter[field], 0)
 
   out.table(
@@ -269,7 +268,7 @@ function show(context: Context, result: Reconciliation, limit: number, again: re
     out.raw(wrapped(texts.phrase(settlementText({ code: 'onlyListed' }))))
   }
   if (counters.some((one) => !one.knowsFirst)) paragraph('reconcile.firstUnknown')
-  for (const field of ['foreign', 'inFlight', 'unchecked'] as const) {
+  for (const field of ['foreign', 'inFlight'] as const) {
     if (sum(field) > 0) paragraph(`reconcile.${field}`, { count: sum(field) })
   }
   if (drafts > 0) paragraph('reconcile.drafts', { count: drafts })

@@ -174,7 +174,7 @@ async function list(context: Context, options: ListOptions): Promise<void> {
       admin,
       { op: 'sequence.list', namespace, prefix, ...(held && { only: 'held' as const }) },
       'sequences',
-      { limit, where: ({ heldFrom }) => !held || heldFrom !== undefined },
+      { limit },
     )
   if (isCsv) {
     const { rows, total } = await context.withAdmin((admin) => read(collectFor(context), admin, namespace))
@@ -257,7 +257,7 @@ async function get(context: Context, options: ScopeOptions, name: string): Promi
       ]),
     )
   })
-  warnOfCut(out, 'entries', found.reserved, found.reservedCount)
+  warnOfCut(out, found.reserved, found.reservedCount)
 }
 
 type NextOptions = ScopeOptions & DefinitionOptions & { readonly count?: string }

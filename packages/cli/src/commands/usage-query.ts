@@ -64,20 +64,14 @@ export function sayPart({ out, texts }: Context, { installations }: Usage): void
 }
 
 /** The sentence that says from when the cluster has data. */
-export function coverageOf({ texts }: Context, { installations, dataFromMs }: Usage): string {
-  if (installations === undefined) return texts.get('say.usageMixed')
+export function coverageOf({ texts }: Context, { dataFromMs }: Usage): string {
   return dataFromMs === undefined
     ? texts.get('say.usageNone')
     : texts.get('say.usageFrom', { from: formatMoment(dataFromMs) })
 }
 
 /** An export has no place for that sentence, so it goes to stderr if the period is not covered. */
-export function warnOfCoverage(
-  { out }: Context,
-  { fromMs }: UsageQuery,
-  { installations, dataFromMs }: Usage,
-): void {
-  if (installations === undefined) out.warn('say.usageMixed')
-  else if (dataFromMs === undefined) out.warn('say.usageNone')
+export function warnOfCoverage({ out }: Context, { fromMs }: UsageQuery, { dataFromMs }: Usage): void {
+  if (dataFromMs === undefined) out.warn('say.usageNone')
   else if (dataFromMs > fromMs) out.warn('say.usageFrom', { from: formatMoment(dataFromMs) })
 }

@@ -1,5 +1,5 @@
 import { join } from 'node:path'
-import { openAdmin, RefusedError, type RequestOf, TrancaError } from '@tranca/client'
+import { openAdmin, type RequestOf, TrancaError } from '@tranca/client'
 import type { Context } from '../context.ts'
 import { installedConnection } from '../installed.ts'
 import { networkOptions } from '../network-options.ts'
@@ -22,10 +22,7 @@ export async function noteInHistory(
     await admin.request({ op: 'history.note', ...note }, { deadlineMs: DEADLINE_MS })
   } catch (error) {
     if (!(error instanceof TrancaError)) throw error
-    // An older member calls a newer kind of line invalid.
-    const isOld =
-      error instanceof RefusedError && ['levelTooLow', 'unknownOperation', 'invalid'].includes(error.code)
-    if (!isOld) out.warn('say.historyNotNoted', { reason: error.code })
+    out.warn('say.historyNotNoted', { reason: error.code })
   } finally {
     await admin.close()
   }

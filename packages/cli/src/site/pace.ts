@@ -19,7 +19,7 @@ export class Pace {
     this.#sleep = sleepFor
   }
 
-  /** Runs until the signal. A cluster of an earlier release has no such events, and is served by the rounds alone. */
+  /** Watches the site's cluster for users who find no unit, until the signal fires. */
   async follow(site: Pick<Admin, 'watch'>, signal: AbortSignal): Promise<void> {
     while (!signal.aborted) {
       try {

@@ -10,7 +10,7 @@ import { INSTALLED } from '../installed.ts'
 export interface SiteSettings {
   readonly version: 1
   readonly center: string
-  /** Absolute paths of the copies beside this file. Release 0.4.0 and earlier stored the paths of the originals. */
+  /** Absolute paths of the copies beside this file. A stored file may also have the paths of the originals. */
   readonly ca?: string
   readonly cert?: string
   readonly key?: string

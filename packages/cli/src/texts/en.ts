@@ -415,7 +415,7 @@ export const en = {
   'sequence.prefixWithoutReset':
     'The braces are printed as they are: without --reset, a number has no period.',
   'sequence.prefixLiteral':
-    'The braces are printed as they are: the prefix was set before all members had this version. When they have it, set another prefix, and then this one again.',
+    'The braces are printed as they are, because this prefix is stored as plain text. Set another prefix, and then this one again.',
   'help.host': 'This machine, as licenses count it',
   'help.host.cores': 'Count the cores of this machine, for products that are licensed by cores',
   'help.session': 'Sessions of the connected clients',
@@ -996,7 +996,6 @@ export const en = {
   'say.rulesVersion': 'Version {version} of the rules.',
   'say.usageFrom': 'The cluster has data from {from} on.',
   'say.usageNone': 'The cluster has no data on usage.',
-  'say.usageMixed': 'The leader has an older version: these figures add up all types of installation.',
   'say.holdersAway': 'A unit without a session is borrowed, assigned to a named user, or lingering.',
   'say.seeLoans': 'To see the loans: tranca license borrowed',
   'say.homologationApart': 'Homologation, which the contract does not count:',

@@ -428,7 +428,7 @@ export const ptBr: Readonly<Record<TextKey, string>> = {
   'sequence.prefixWithoutReset':
     'As chaves são impressas como estão: sem --reset, um número não tem período.',
   'sequence.prefixLiteral':
-    'As chaves são impressas como estão: o prefixo foi definido antes de todos os membros terem esta versão. Quando todos tiverem, defina outro prefixo e depois este de novo.',
+    'As chaves são impressas como estão, porque este prefixo está guardado como texto simples. Defina outro prefixo e depois este de novo.',
   'help.host': 'Esta máquina, como as licenças a contam',
   'help.host.cores': 'Conta os núcleos desta máquina, para produtos licenciados por núcleo',
   'help.session': 'Sessões dos clientes conectados',
@@ -1014,7 +1014,6 @@ export const ptBr: Readonly<Record<TextKey, string>> = {
   'say.rulesVersion': 'Versão {version} das regras.',
   'say.usageFrom': 'O cluster tem dados a partir de {from}.',
   'say.usageNone': 'O cluster não tem dados de uso.',
-  'say.usageMixed': 'O líder tem uma versão antiga: estes números somam todos os tipos de instalação.',
   'say.holdersAway': 'Uma unidade sem sessão está emprestada, é de um usuário nomeado ou está retida.',
   'say.seeLoans': 'Para ver os empréstimos: tranca license borrowed',
   'say.homologationApart': 'Homologação, que não conta para o contrato:',

@@ -102,8 +102,6 @@ export const reconcileEn = {
   'reconcile.otherCount': '--rows: {rows} rows were expected, and {count} have arrived',
   'reconcile.needsCount':
     "--repair needs to know that no row is missing. Keep the query's count of rows, such as '(12 rows)' (mariadb and mysql print it with -vv), or give --rows.",
-  'reconcile.notRecorded':
-    "The result was not recorded for 'tranca doctor': that needs feature level 5 on all members.",
   'reconcile.is.twice': 'on two documents',
   'reconcile.is.lost': 'confirmed, no document',
   'reconcile.is.free': 'on a document, but free',
@@ -157,7 +155,7 @@ export const reconcileEn = {
   'reconcile.rows.onDocument':
     'Numbers that a table tranca_numbers lacks, but that are on documents: {count}. They no longer count as missing.',
   'reconcile.rows.undecided':
-    'Numbers that a table tranca_numbers lacks, and that this run cannot decide: {count}. Repeat the query in a minute, and compare within an hour. The cluster needs feature level 7.',
+    'Numbers that a table tranca_numbers lacks, and that this run cannot decide: {count}. Repeat the query in a minute, and compare within an hour.',
   'reconcile.rows.lost':
     'Confirmed numbers that are in no table and on no document: {count}. Check that the query has all databases and canceled documents. If a document has left the company, enter it again and compare again.',
   'reconcile.rows.held': 'Numbers that were open when the database changed, and are on no document: {count}.',
@@ -166,7 +164,6 @@ export const reconcileEn = {
     'A counter does not know its first number, so the comparison began at the smallest one that is known. Give --from to begin elsewhere.',
   'reconcile.foreign': 'Documents from before the counter began, or from a jump: {count}.',
   'reconcile.inFlight': 'Not checked, because they are open or too new for this export: {count}.',
-  'reconcile.unchecked': 'Free numbers that members below feature level 5 cannot name: {count}.',
   'reconcile.closed': 'Not compared, because their periods are closed: {count}.',
   'reconcile.drafts': 'Rows without a number: {count}.',
   'reconcile.total': 'Documents: {documents}. Differences: {differences}.',
@@ -286,8 +283,6 @@ export const reconcilePtBr: Readonly<Record<keyof typeof reconcileEn, string>> =
   'reconcile.otherCount': '--rows: esperavam-se {rows} linhas, e chegaram {count}',
   'reconcile.needsCount':
     "--repair precisa saber que não falta nenhuma linha. Mantenha a contagem da consulta, como '(12 linhas)' (mariadb e mysql a mostram com -vv), ou informe --rows.",
-  'reconcile.notRecorded':
-    "O resultado não foi registrado para o 'tranca doctor': isso exige o nível de recursos 5 em todos os membros.",
   'reconcile.is.twice': 'em dois documentos',
   'reconcile.is.lost': 'confirmado, sem documento',
   'reconcile.is.free': 'em documento, mas livre',
@@ -343,7 +338,7 @@ export const reconcilePtBr: Readonly<Record<keyof typeof reconcileEn, string>> =
   'reconcile.rows.onDocument':
     'Números que faltam em uma tabela tranca_numbers, mas estão em documentos: {count}. Eles não são mais apontados.',
   'reconcile.rows.undecided':
-    'Números que faltam em uma tabela tranca_numbers e que esta execução não pode decidir: {count}. Repita a consulta daqui a um minuto e compare em até uma hora. O cluster precisa do nível de recursos 7.',
+    'Números que faltam em uma tabela tranca_numbers e que esta execução não pode decidir: {count}. Repita a consulta daqui a um minuto e compare em até uma hora.',
   'reconcile.rows.lost':
     'Números confirmados que não estão na tabela nem em documento: {count}. Confira se a consulta inclui todos os bancos e os documentos cancelados. Se um documento já saiu da empresa, lance-o de novo e repita a comparação.',
   'reconcile.rows.held':
@@ -354,7 +349,6 @@ export const reconcilePtBr: Readonly<Record<keyof typeof reconcileEn, string>> =
   'reconcile.foreign': 'Documentos anteriores ao início do contador, ou de um salto: {count}.',
   'reconcile.inFlight':
     'Não conferidos, por estarem em aberto ou serem mais novos que a exportação: {count}.',
-  'reconcile.unchecked': 'Números livres que membros abaixo do nível de recursos 5 não informam: {count}.',
   'reconcile.closed': 'Não comparados, porque seus períodos estão fechados: {count}.',
   'reconcile.drafts': 'Linhas sem número: {count}.',
   'reconcile.total': 'Documentos: {documents}. Diferenças: {differences}.',

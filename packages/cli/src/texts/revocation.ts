@@ -53,8 +53,6 @@ export const revocationEn = {
     'A client that was revoked after {at} may be accepted again. Check tranca cert list, and repeat tranca cert revoke. A newer certificate or token of a revoked name needs tranca cert allow.',
   'cause.NO_CREDENTIALS':
     'This cluster asks for no certificate or token, so it cannot shut anybody out. Give it TLS first: see security.md.',
-  'cause.NO_CLIENT_LIST':
-    'The cluster keeps no list of clients until all members are upgraded (feature level {needs}; it is at {level}). Until then, put the serial number (tranca cert show FILE) into access.revoked of each member, or remove the token there, and restart the members one by one.',
 } as const
 
 export const revocationPtBr: Readonly<Record<keyof typeof revocationEn, string>> = {
@@ -110,6 +108,4 @@ export const revocationPtBr: Readonly<Record<keyof typeof revocationEn, string>>
     'Um cliente revogado depois de {at} pode voltar a ser aceito. Confira tranca cert list e repita tranca cert revoke. Um certificado ou token mais novo de um nome revogado precisa de tranca cert allow.',
   'cause.NO_CREDENTIALS':
     'Este cluster não pede certificado nem token, por isso não pode bloquear ninguém. Ative o TLS antes: veja seguranca.md.',
-  'cause.NO_CLIENT_LIST':
-    'O cluster só mantém a lista de clientes depois que todos os membros forem atualizados (nível {needs}; ele está no {level}). Até lá, ponha o número de série (tranca cert show ARQUIVO) em access.revoked de cada membro, ou remova o token de lá, e reinicie os membros um a um.',
 }

@@ -41,7 +41,7 @@ const byReason = {
     upgradeOutdated upgradeLevel upgradeReversible upgradeOrder stopFine stopNoLeader stopAlone stopNoMajority
     stopDiskHangs stopLastResort disksHang places placeUnknown placeHasMajority placeHasHardlocks
     placeBridgesCut stopLineCut stopNoSuccessor clusterSlow nobodyAnswers noMajority othersMayServe outageOver
-    clusterRestarted electionsRepeated startsRepeated machineRetired memberNotJoined lagging configuredShort
+    clusterRestarted electionsRepeated startsRepeated machineRetired memberNotJoined lagging
     configuredPart addressNotAnnounced addressTrouble http directory directoryUnreachable directoryCertificate
     directoryCertificateName directoryCaFile directoryPasswordFile directoryBindRefused directoryBaseMissing
     directoryNoPeople directoryGroupMissing directoryFailed directoryNoLocalAdmin httpSilent

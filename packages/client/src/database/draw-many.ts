@@ -76,10 +76,6 @@ export async function drawMany(
     for (let left = count, skips = 0; left > 0;) {
       if (skips >= SKIPS_MAX) throw mistake('counterBehind', sequence.name)
       const reserved = await sequence.reserveUpTo(Math.min(left, sizeMax), terms, blocks[0]?.number.period)
-      if (reserved[0]!.row === undefined) {
-        await reserved[0]!.rollback()
-        throw mistake('levelTooLow')
-      }
       unwritten = reserved
       const { id, rows, epoch } = await use(reserved.map(rowOf))
       unwritten = []

@@ -457,10 +457,6 @@ export class Numbers<Handle = unknown> {
     if (returned !== undefined) await returned
     for (let skips = 0; skips < SKIPS_MAX; skips += 1) {
       const number = await sequence.reserve({ ...options, ttlMs: TTL_MS, database: this.#table.id })
-      if (number.row === undefined) {
-        await number.rollback()
-        throw mistake('levelTooLow')
-      }
       const isUsed = await use(rowOf(number)).catch((error: unknown) => {
         if (isWriteRefused(error)) return this.#failRefused(number, error)
         onUnused(number)

@@ -103,8 +103,7 @@ export async function keepInDoubt(caller: Caller, number: Reservation, document 
 
 /**
  * Applies one action to a number and to its `companions` (the other numbers that are settled with it). The companions
- * share one request. If that request does not settle all of them, as with an older cluster, each companion gets a
- * separate request.
+ * share one request. If that request does not settle all of them, each companion gets a separate request.
  */
 function settleWithCompanions(
   caller: Caller,
@@ -126,9 +125,8 @@ function settleWithCompanions(
 }
 
 /**
- * Converts the cause of a rollback into fields of the rollback request. A cluster below feature level 8 reads only
- * `evidence`, and not `cause`. The evidence `duplicateKey` also asserts that no COMMIT has succeeded, so it is sent
- * only if that is certain.
+ * Converts the cause of a rollback into fields of the rollback request. The evidence `duplicateKey` also asserts that
+ * no COMMIT has succeeded, so it is sent only if that is certain.
  */
 function fieldsOf(cause: RollbackCause | undefined, result: Result): Parameters<Reservation['rollback']>[0] {
   const isOfNumber = cause === 'numberStored' || cause === 'numberKey'

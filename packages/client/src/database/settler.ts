@@ -101,9 +101,7 @@ export class Settler {
       const after = page?.next === undefined ? {} : { after: page.next }
       const asked = { namespace: caller.namespace, limit: limits.pageMax, database: table.id, ...after }
       page = await caller.call({ op: 'sequence.inDoubt', ...asked }, {})
-      // Filter by database id in the client too, because a cluster below feature level 4 ignores the request's
-      // `database` filter.
-      doubts.push(...page.numbers.filter(({ database }) => database === table.id))
+      doubts.push(...page.numbers)
     } while (page.next !== undefined)
     const limit = { deadlineMs: ROUND_MAX_MS, signal: caller.signal }
     queue.retry()

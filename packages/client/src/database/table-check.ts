@@ -15,8 +15,8 @@ const FAILURE_MS = 10_000
 const TEXT_BYTES_MAX = 200
 /**
  * The key of the row in `tranca_numbers` that holds the database id. When a client checks that table for lost rows, its
- * counting queries must find a marker row that the client has just inserted. On SQLite, from feature level 7, no marker
- * is inserted, and the queries look for the row of the database id instead.
+ * counting queries must find a marker row that the client has just inserted. On SQLite, no marker is inserted, because
+ * a write would make the application's transactions fail. There the queries look for the row of the database id instead.
  */
 const ID_ROW = { counter: '#database', mark: '#' }
 
@@ -31,8 +31,7 @@ export interface CheckedTable {
 
 /**
  * The result of a table check. `copy` means that the table belongs to a copy of the database. `notOffered` means that
- * no check ran, because the cluster's feature level is too low, or because another client has already taken this
- * periodic check.
+ * no check ran, because another client has already taken this periodic check.
  */
 export type CheckResult = 'checked' | 'copy' | 'notOffered'
 
@@ -43,16 +42,8 @@ export type CheckResult = 'checked' | 'copy' | 'notOffered'
 export class TableCheck {
   readonly #caller: Caller
   readonly #clock: Clock
-  /**
-   * True if the cluster supports table checks, as shown by the field `checkDue` in its last response to
-   * `sequence.inDoubt`. Undefined before the first response.
-   */
-  #clusterSupportsChecks: boolean | undefined
-  /**
-   * True if the cluster accepts the table check fields of feature level 7, as shown by the field `checkLevel` in its
-   * last response to `sequence.inDoubt`.
-   */
-  #clusterHasLevel7 = false
+  /** True once the cluster has answered `sequence.inDoubt`, which tells the client about a restore. */
+  #hasNoted = false
   #hasPassed = false
   #hidesTimeline = false
   #failedMs = Number.NEGATIVE_INFINITY
@@ -72,11 +63,10 @@ export class TableCheck {
    */
   async note({ id, dialect }: CheckedTable, page: ResultOf<'sequence.inDoubt'>): Promise<boolean> {
     const { checkDue, restoredMs } = page
-    this.#clusterSupportsChecks = checkDue !== undefined
-    this.#clusterHasLevel7 = page.checkLevel !== undefined
+    this.#hasNoted = true
     if (restoredMs !== undefined && restoredMs !== this.#restoredMs) await this.#sendCommitted(id)
     this.#restoredMs = restoredMs
-    return checkDue === true && !this.#isCheckedSqlite(dialect) && !this.#wouldLock(dialect)
+    return checkDue === true && !this.#isCheckedSqlite(dialect)
   }
 
   /** Reports the error of a failed table check to the cluster, so that `tranca doctor` can show it. */
@@ -114,7 +104,7 @@ export class TableCheck {
    * application has already been notified of the underlying error.
    */
   #sendOptionalReport(fields: Omit<Request, 'op'>): void {
-    if (this.#clusterHasLevel7) this.#ask(fields).catch(() => undefined)
+    this.#ask(fields).catch(() => undefined)
   }
 
   async #sendCommitted(database: number): Promise<void> {
@@ -146,21 +136,19 @@ export class TableCheck {
     const { id: database, dialect } = table
     const caller = this.#caller
     if (this.#isCheckedSqlite(dialect)) return 'checked'
-    if (this.#clusterSupportsChecks === undefined) {
+    if (!this.#hasNoted) {
       const { namespace } = caller
       await this.note(
         table,
         await caller.call({ op: 'sequence.inDoubt', namespace, database, limit: 1 }, ANSWER),
       )
     }
-    if (!this.#clusterSupportsChecks) return 'notOffered'
-    if (start !== undefined && this.#wouldLock(dialect)) return 'notOffered'
-    const readsOnly = this.#clusterHasLevel7 && isSqlite(dialect)
+    const readsOnly = isSqlite(dialect)
     const { address, catalog } = await mustBeWritable(connection, dialect)
-    const details = this.#clusterHasLevel7 && { address: cut(address), catalog: cut(catalog), readsOnly }
+    const details = { address: cut(address), catalog: cut(catalog), readsOnly }
     const ask = (report: Pick<Request, 'task' | 'counts' | 'timeline' | 'ifDue'>) =>
       this.#ask({ database, ...(start && { start }), ...details, ...report })
-    const ifDue = cause === 'turn' && this.#clusterHasLevel7
+    const ifDue = cause === 'turn'
     let answer = await ask(ifDue ? { ifDue } : {})
     if (ifDue && answer.task === undefined && answer.verdict === undefined) return 'notOffered'
     for (let inserted = ''; answer.task !== undefined;) {
@@ -204,15 +192,6 @@ export class TableCheck {
    */
   #isCheckedSqlite(dialect: Dialect): boolean {
     return isSqlite(dialect) && this.#hasPassed
-  }
-
-  /**
-   * Returns true if a table check would write to an SQLite file, which would make the application's transactions fail.
-   * That is so below feature level 7, where every check inserts a marker row. The file is then checked only before a
-   * number in doubt is returned.
-   */
-  #wouldLock(dialect: Dialect): boolean {
-    return isSqlite(dialect) && !this.#clusterHasLevel7
   }
 }
 

@@ -2,7 +2,6 @@ import { limits } from '@tranca/protocol'
 import type { Clock, Timer } from '../clock.ts'
 import type { AnyRequest, RequestOf, ResultOf } from '../operations.ts'
 import type { Holding } from './holding.ts'
-import type { HeldKind } from './loss.ts'
 
 export type AskHeld = (
   held: NonNullable<RequestOf<'session.get'>['held']>,
@@ -16,14 +15,6 @@ const retryDelayMs = 500
  * is needed, because a resent request may wait in a queue of the cluster for hours.
  */
 const postponeMaxMs = 250
-
-const countFields = {
-  lock: 'locks',
-  code: 'codes',
-  semaphore: 'permits',
-  license: 'grants',
-  reservation: 'reservations',
-} as const satisfies Record<HeldKind, keyof ResultOf<'session.get'>>
 
 /**
  * Asks the cluster whether the session still holds its locks, licenses and other grants, and reports each lost one to
@@ -138,13 +129,8 @@ export class HeldCheck {
   }
 }
 
-/**
- * Returns the entries of `asked` that the cluster's response shows as lost. A member of an older version returns only a
- * count for each kind of resource. A loss is then detected only if the session holds nothing of that kind.
- */
+/** Returns the entries of `asked` that the cluster's response shows as lost. */
 function lostIn(answer: ResultOf<'session.get'>, asked: readonly Asked[]): Asked[] {
-  if (answer.lost === undefined)
-    return asked.filter(([{ granted }]) => answer[countFields[granted.kind]] === 0)
   const lost = new Set(answer.lost)
   return asked.filter((_, at) => lost.has(at))
 }

@@ -10,8 +10,6 @@ export interface Granted {
    * grant or a reservation.
    */
   readonly keys: readonly (string | number)[]
-  /** The token of a license grant. Undefined for other kinds of resource. */
-  readonly token?: number
   readonly lockToken?: number
   /**
    * Returns true if, according to the cluster, the owner did not already hold the key at index `at` before this grant.

@@ -56,10 +56,6 @@ export class Holdings {
    */
   readonly #plainLocks = new Map<string, Set<Holding>>()
   /**
-   * The license grants, keyed by token. A member of an older version identifies a revoked license only by its token.
-   */
-  readonly #licenses = new Map<number, Set<Holding>>()
-  /**
    * The owners that held resources at the time of the previous `owner.keep` request. With that request, a program lists
    * its owners that are still alive. An owner in this set loses its resources if the next request does not list it.
    */
@@ -95,7 +91,7 @@ export class Holdings {
    * handled, because it uses the send time that {@link done} has stored for that request.
    */
   add(granted: Granted): Holding {
-    const { kind, owner, keys, token, isFirst, expiresInMs } = granted
+    const { kind, owner, keys, isFirst, expiresInMs } = granted
     const holding = new Holding(granted, this)
     const sent = this.#lastResponseFirstSent
     for (let at = 0; at < keys.length; at++) {
@@ -114,8 +110,6 @@ export class Holdings {
     }
     if (granted.isPlain)
       this.#plainLocks.set(owner, (this.#plainLocks.get(owner) ?? new Set<Holding>()).add(holding))
-    if (token !== undefined)
-      this.#licenses.set(token, (this.#licenses.get(token) ?? new Set<Holding>()).add(holding))
     if (expiresInMs !== undefined) this.#expireAt(holding, (sent?.atMs ?? this.clock.now()) + expiresInMs)
     if (sent !== undefined && sent.epoch !== this.#epoch) this.#check?.add(holding)
     return holding
@@ -207,17 +201,10 @@ export class Holdings {
     this.#loseKey(owner, kind as HeldKind, name, 'forced')
   }
 
-  /**
-   * Marks a license as lost after the cluster has revoked it. The licenses of one bundle share a token. A member of an
-   * older version sends only the token, and then all of the owner's licenses with that token are marked as lost.
-   */
-  revoked(event: { owner: string; token: number; reason: string; grant?: number | undefined }): void {
-    const { owner, token, reason, grant } = event
+  /** Marks a license as lost after the cluster has revoked it. */
+  revoked({ owner, reason, grant }: { owner: string; reason: string; grant?: number | undefined }): void {
     this.#epoch++
-    for (const holding of [...(this.#licenses.get(token) ?? [])]) {
-      const key = holding.granted.keys[0]!
-      if (holding.granted.owner === owner && key === (grant ?? key)) this.#lose(holding, key, reason)
-    }
+    this.#loseKey(owner, 'license', grant!, reason)
   }
 
   /**
@@ -253,7 +240,6 @@ export class Holdings {
     this.lockQueue.end(error)
     const all = this.#all()
     this.#owners.clear()
-    this.#licenses.clear()
     for (const holding of all) this.#stopTimer(holding)
     for (const holding of all) holding.lose(error)
   }
@@ -327,9 +313,7 @@ export class Holdings {
   }
 
   #removeKey(holding: Holding, key: string | number): void {
-    const { kind, owner, token = 0 } = holding.granted
-    const ofToken = this.#licenses.get(token)
-    if (ofToken?.delete(holding) && ofToken.size === 0) this.#licenses.delete(token)
+    const { kind, owner } = holding.granted
     const ofOwner = this.#owners.get(owner)
     const slot = slotOf(kind, key)
     const some = ofOwner?.get(slot)

@@ -10,14 +10,14 @@ export type CounterName = Pick<ListedCounter, 'namespace' | 'name' | 'scope'>
 
 /**
  * Returns the sorted names of all namespaces, always including `own`. Returns only `own` if the credentials are limited
- * to one namespace, or if the members are too old to list namespaces.
+ * to one namespace.
  */
 export async function listNamespaces(reader: Reader, own: string): Promise<string[]> {
   try {
     const { rows } = await collect(reader, { op: 'namespace.list' }, 'namespaces')
     return [...new Set([...rows, own])].sort()
   } catch (error) {
-    if (error instanceof RefusedError && ['denied', 'unknownOperation'].includes(error.code)) return [own]
+    if (error instanceof RefusedError && error.code === 'denied') return [own]
     throw error
   }
 }

@@ -1,5 +1,4 @@
 import { limits } from '@tranca/protocol'
-import { RefusedError } from '../errors.ts'
 import { type Compared, divider, type Range, type Rules } from './compare.ts'
 import { type Database, readDatabases } from './read-databases.ts'
 import { type CounterDocuments, scopeKey } from './sorter.ts'
@@ -32,7 +31,7 @@ export class MissingNumbers {
    * the query for the documents runs, so that documents read before a data loss cannot hide that loss.
    */
   static async read(session: Requester, name: string): Promise<MissingNumbers> {
-    const databases = (await readDatabases(session, session.namespace).catch(unlessOlder)) ?? []
+    const databases = await readDatabases(session, session.namespace)
     const all = databases.flatMap(({ database, missing, missingSinceMs = 0, emptied }) => [
       ...missing.map((one) => ({ ...one, database, sinceMs: missingSinceMs })),
       ...(emptied?.numbers.map((one) => ({ ...one, database, sinceMs: emptied.sinceMs })) ?? []),
@@ -62,12 +61,11 @@ export class MissingNumbers {
       .filter(({ inDoubt, isListed }) => !(inDoubt && isListed))
     const isFresh = ageMs <= AGE_MAX_MS && missing.every(({ sinceMs }) => sinceMs <= rules.readMs)
     const found = isFresh ? parts.filter(({ isListed }) => isListed) : []
-    const isReported =
-      (await reportDocumented(this.#session, { name: missing[0]!.name, scope }, found)) !== undefined
+    await reportDocumented(this.#session, { name: missing[0]!.name, scope }, found)
     const lost = faults.filter(({ kind }) => kind === 'lost')
     const stateOf = ({ from, to, inDoubt, isListed }: (typeof parts)[number]): MissingRows['state'] => {
       if (!isFresh) return 'undecided'
-      if (isListed) return isReported ? 'onDocument' : 'undecided'
+      if (isListed) return 'onDocument'
       if (inDoubt) return 'held'
       return lost.some((one) => one.from <= from && to <= one.to) ? 'lost' : 'undecided'
     }
@@ -78,27 +76,16 @@ export class MissingNumbers {
   }
 }
 
-/**
- * Reports to the cluster that the numbers in `found` are on documents. Returns how many numbers changed their state, or
- * undefined if the cluster is below feature level 7.
- */
+/** Reports to the cluster that the numbers in `found` are on documents. Returns how many numbers changed their state. */
 export async function reportDocumented(
   session: Requester,
   about: { readonly name: string; readonly scope: Scope; readonly repair?: boolean },
   found: readonly Range[],
-): Promise<number | undefined> {
+): Promise<number> {
   let count = 0
   for (let at = 0; at < found.length; at += limits.numbersPerRequestMax) {
     const ranges = found.slice(at, at + limits.numbersPerRequestMax).map(({ from, to }) => ({ from, to }))
-    const result = await session.request({ op: 'sequence.documented', ...about, ranges }).catch(unlessOlder)
-    if (result === undefined) return undefined
-    count += result.count
+    count += (await session.request({ op: 'sequence.documented', ...about, ranges })).count
   }
   return count
-}
-
-function unlessOlder(error: unknown): undefined {
-  if (error instanceof RefusedError && ['unknownOperation', 'levelTooLow'].includes(error.code))
-    return undefined
-  throw error
 }

@@ -53,24 +53,21 @@ export function narrowed(compared: ComparedPile, ranges: ListedRanges): Compared
  * branch covers its own range of numbers, so each needs its own request. Differences outside that range are not stored,
  * because comparing the same range again could never clear them.
  *
- * @returns how many results of earlier comparisons the cluster keeps because their differences were not compared again,
- *   or undefined if the cluster is below feature level 5
+ * @returns how many results of earlier comparisons the cluster keeps because their differences were not compared again
  */
 export async function recordRanges(
   session: Requester,
   name: string,
   results: readonly CounterResult[],
   ranges: ListedRanges,
-): Promise<number | undefined> {
+): Promise<number> {
   let kept = 0
   for (const own of groupBy(results, ({ counter }) => branchOf(counter.scope)).values()) {
     const { scope } = own[0]!.counter
     const within = ranges.spanOf(scope)
     if (within === undefined) continue
     const about = { name, company: scope.company, branch: scope.branch, within }
-    const count = await record(session, about, insideRanges(own, ranges))
-    if (count === undefined) return undefined
-    kept += count
+    kept += await record(session, about, insideRanges(own, ranges))
   }
   return kept
 }

@@ -32,11 +32,11 @@ const LISTED_MAX = 10_000
 const AUTHOR = { owner: REPAIR_OWNER, reason: 'on no document in a reconciliation' }
 
 /**
- * If the cluster refuses to record a voided number as a gap with one of these codes, `--repair` skips the number
+ * If the cluster refuses to record a voided number as a gap with this code, `--repair` skips the number
  * without an error, and leaves it to `sequence reconcile --settle`. A daily job may lack the administrator rights that
  * the request needs.
  */
-const BEYOND_REPAIR = ['denied', 'levelTooLow', 'unknownOperation']
+const BEYOND_REPAIR = ['denied']
 
 interface Repairs {
   counter(scope: Scope): CounterRepair
@@ -90,7 +90,7 @@ export async function reconcileIfFitting(
   const startMs = wallNow()
   const clusterMs = await reader.nowMs()
   const delayMs = options.ageMs === undefined ? 0 : wallNow() - startMs
-  const readMs = (clusterMs === undefined ? startMs : clusterMs - delayMs) - ageMs
+  const readMs = clusterMs - delayMs - ageMs
   const { spec, counters, ranges, sorter } = await openSorter(reader, options)
   const [from, to] = [sorter.bound('from'), sorter.bound('to')]
   const missing = await MissingNumbers.read(session, name)
@@ -116,8 +116,7 @@ export async function reconcileIfFitting(
     const pile = sorter.piles.get(key)!
     const { scope } = pile
     const elsewhere = (ranges.get(key) ?? []).filter(({ site }) => site !== undefined)
-    const how = clusterMs === undefined ? 'compareByLookups' : 'compare'
-    whole.push({ ...pile, ...(await reader[how](scope, pile, elsewhere, rulesOf(scope))) })
+    whole.push({ ...pile, ...(await reader.compare(scope, pile, elsewhere, rulesOf(scope))) })
   }
   const partial = await chooseRanges(whole, options, { from, to, spec })
   const compared = partial === undefined ? whole : whole.map((one) => narrowed(one, partial.ranges))
@@ -145,7 +144,7 @@ export async function reconcileIfFitting(
       ? {
           counter: (scope) => new CounterRepair(session, { name, scope, spec }, AUTHOR),
           voided: async (scope, faults) =>
-            faults.length === 0 || clusterMs === undefined
+            faults.length === 0
               ? []
               : new VoidedNumbers(session, { name, scope, spec }, REPAIR_OWNER).record(faults, BEYOND_REPAIR),
         }
@@ -162,7 +161,7 @@ export async function reconcileIfFitting(
     if (options.forget === true) return record(session, about, insideRanges(results, partial.ranges))
     return recordRanges(session, name, results, partial.ranges)
   }
-  const kept = clusterMs === undefined ? undefined : await store()
+  const kept = await store()
   const summaries = results.map(({ counter }) => counter)
   return {
     name,
@@ -175,8 +174,7 @@ export async function reconcileIfFitting(
     drafts: sorter.drafts,
     amendments: sorter.amendments,
     ...(sorter.closed > 0 && { closed: sorter.closed }),
-    isRecorded: kept !== undefined,
-    hasEarlierDifferences: (kept ?? 0) > 0,
+    hasEarlierDifferences: kept > 0,
   }
 }
 
@@ -292,17 +290,7 @@ async function listDifferences(
 ) {
   const lists = new Map(differenceKinds.map((kind) => [kind, [] as Difference[]]))
   const results: CounterResult[] = []
-  for (const {
-    scope,
-    range,
-    faults,
-    gaps,
-    knowsFirst,
-    documents,
-    inFlight,
-    foreign,
-    unchecked,
-  } of compared) {
+  for (const { scope, range, faults, gaps, knowsFirst, documents, inFlight, foreign } of compared) {
     let differences = 0
     const open: Fault[] = []
     const repaired = new Set<Fault>()
@@ -327,7 +315,7 @@ async function listDifferences(
       const list = lists.get(fault.kind)!
       if (list.length < LISTED_MAX) list.push({ ...fault, scope, isRepaired })
     }
-    const counter = { scope, ...range, knowsFirst, documents, differences, inFlight, foreign, unchecked }
+    const counter = { scope, ...range, knowsFirst, documents, differences, inFlight, foreign }
     results.push({ counter, faults: open })
   }
   return { differences: [...lists.values()].flat(), results }

@@ -1,5 +1,4 @@
 import { limits } from '@tranca/protocol'
-import { RefusedError } from '../errors.ts'
 import type { Fault } from './compare.ts'
 import { END } from './ranges.ts'
 import { scopeKey } from './sorter.ts'
@@ -41,8 +40,7 @@ export function spanCompared({ period, since, from, to }: ReconcileOptions, own:
 /**
  * Stores the result of a comparison with the ERP's documents in the cluster, summed by company and branch.
  *
- * @returns how many earlier results the cluster keeps because their differences were not compared again, or undefined
- *   if the cluster is below feature level 5
+ * @returns how many earlier results the cluster keeps because their differences were not compared again
  */
 export async function record(
   session: Requester,
@@ -53,7 +51,7 @@ export async function record(
     readonly within?: Span
   },
   counters: readonly CounterResult[],
-): Promise<number | undefined> {
+): Promise<number> {
   const sums = new Map<string, Sum>()
   for (const { counter, faults } of counters) {
     const { company, branch, period } = counter.scope
@@ -72,10 +70,6 @@ export async function record(
   const results = [...sums.values()]
     .sort((a, b) => b.differences - a.differences)
     .slice(0, limits.reconciliationsPerRequestMax)
-  try {
-    return (await session.request({ op: 'sequence.reconciled', ...about, results })).kept
-  } catch (error) {
-    if (error instanceof RefusedError && error.code === 'levelTooLow') return undefined
-    throw error
-  }
+
+  return (await session.request({ op: 'sequence.reconciled', ...about, results })).kept
 }

@@ -97,13 +97,7 @@ export class CounterRepair {
     const { digits } = this.#spec
     await this.#splitByEmergencyReport(overlap(used, emergency, digits))
     const others = without(used, emergency, digits)
-    if ((await reportDocumented(this.#session, { ...this.#about, repair: true }, others)) !== undefined)
-      return
-    const whole = (await this.gaps()).filter((gap) =>
-      others.some(({ from, to }) => from <= gap.from && gap.to <= to),
-    )
-    await this.file(whole, REPAIR_OWNER)
-    await this.#splitByEmergencyReport(without(others, whole, digits))
+    await reportDocumented(this.#session, { ...this.#about, repair: true }, others)
   }
 
   /**
@@ -140,7 +134,7 @@ export class CounterRepair {
     const gap = gaps.find(({ id }) => id === fault.gap)!
     if (gap.wasConfirmed) {
       const withdrawn = await reportDocumented(this.#session, { ...this.#about, repair: true }, [fault])
-      if (withdrawn !== undefined) return withdrawn === fault.count
+      return withdrawn === fault.count
     }
     return isWholeOpenGap(fault, gap) && attempt(this.file([gap], REPAIR_OWNER))
   }
@@ -159,9 +153,8 @@ export class CounterRepair {
   }
 
   /**
-   * Marks some numbers of a gap record as used, by reporting them to the cluster as issued in emergency mode. Below
-   * feature level 7, no other request can change only a part of a gap record. If a client later reports the same
-   * numbers, no alarm is raised.
+   * Marks some numbers of a gap record as used, by reporting them to the cluster as issued in emergency mode. If a
+   * client later reports the same numbers, no alarm is raised.
    */
   async #splitByEmergencyReport(ranges: readonly Range[]): Promise<void> {
     const page: string[] = []

@@ -176,8 +176,7 @@ export interface MissingRows {
    * - `onDocument`: the numbers are confirmed and on documents. The cluster stops reporting them as missing.
    * - `lost`: the numbers are confirmed, but on no document.
    * - `held`: the numbers were open when the database's server or table changed, and are on no document.
-   * - `undecided`: any other case, such as documents read before the loss or too long ago, or a cluster below feature
-   *   level 7.
+   * - `undecided`: any other case, such as documents read before the loss or too long ago.
    */
   readonly state: 'onDocument' | 'lost' | 'held' | 'undecided'
   readonly database: number
@@ -215,7 +214,7 @@ export interface ComparedCounter {
   readonly from?: string
   readonly to?: string
   /**
-   * False if the counter's first number is unknown because the counter was created before feature level 5. The
+   * False if the counter's first number is unknown, because the counter's stored row does not have it. The
    * comparison then began at the smallest number that a document has or that the cluster still stores.
    */
   readonly knowsFirst: boolean
@@ -232,11 +231,6 @@ export interface ComparedCounter {
    * is from before the counter began, or a jump skipped it.
    */
   readonly foreign: number
-  /**
-   * How many free numbers could not be checked, because members below feature level 5 cannot list them. A document may
-   * have such a number.
-   */
-  readonly unchecked: number
 }
 
 export interface Reconciliation {
@@ -266,11 +260,6 @@ export interface Reconciliation {
   readonly amendments: number
   /** How many documents were not compared because their period is closed. It is absent if there are none. */
   readonly closed?: number
-  /**
-   * True if the cluster has stored the result of this comparison for `tranca doctor`. False if the cluster is below
-   * feature level 5.
-   */
-  readonly isRecorded: boolean
   /**
    * True if `tranca doctor` still reports the result of an earlier comparison, because some of its differences are
    * outside the numbers that were compared this time.

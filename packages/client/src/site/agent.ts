@@ -124,7 +124,7 @@ export class SiteAgent {
       // If the center has removed this site, clear the site's stored products and conflicts, so that no lease renewal
       // is expected any more.
       if (error instanceof RefusedError && error.code === 'unknownSite')
-        await (await this.#storedTerms())?.change({ products: [], conflicts: [] })
+        await (await this.#storedTerms()).change({ products: [], conflicts: [] })
       throw error
     } finally {
       await center.close()
@@ -141,7 +141,6 @@ export class SiteAgent {
     terms: Pick<SiteTerms, 'leaseMs' | 'products' | 'sequences'>,
   ): Promise<void> {
     const stored = await this.#storedTerms()
-    if (stored === undefined) return
     const ranges = stored.rangesWith(numbers)
     await stored.change({ ...terms, ranges })
     if (ranges.length + terms.sequences.length === 0) return
@@ -152,7 +151,7 @@ export class SiteAgent {
     await stored.change({ conflicts })
   }
 
-  #storedTerms(): Promise<StoredTerms | undefined> {
+  #storedTerms(): Promise<StoredTerms> {
     return StoredTerms.read(this.#options.site, this.#options.local)
   }
 

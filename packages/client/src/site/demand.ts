@@ -8,15 +8,12 @@ import type { ResultOf } from '../index.ts'
  * @returns the number of needed units, by product
  */
 export function divideDemand(
-  { refused = [], demand }: Pick<ResultOf<'site.units'>, 'refused' | 'demand'>,
+  { demand = [] }: Pick<ResultOf<'site.units'>, 'demand'>,
   roomOf: (product: number) => number,
 ): ReadonlyMap<number, number> {
-  // The unmet demand for license units, grouped by the products that could serve it. A cluster of release 0.4.0 sends
-  // no `demand`, and names only one product for each refusal.
-  const groups = demand ?? refused.map(({ product, units }) => ({ products: [product], units }))
   const divided = new Map<number, number>()
   // First serve the groups of users that have the fewest products to choose from.
-  for (const { products, units } of [...groups].sort((a, b) => a.products.length - b.products.length)) {
+  for (const { products, units } of demand.toSorted((a, b) => a.products.length - b.products.length)) {
     let left = units
     for (const product of products) {
       const before = divided.get(product) ?? 0

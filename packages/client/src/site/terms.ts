@@ -1,11 +1,4 @@
-import {
-  type Admin,
-  RefusedError,
-  type RequestOf,
-  type ResultOf,
-  type Session,
-  wireLimits,
-} from '../index.ts'
+import { type Admin, type RequestOf, type ResultOf, type Session, wireLimits } from '../index.ts'
 
 export type SiteTerms = Omit<RequestOf<'site.terms'>, 'op'>
 export type Issued = NonNullable<RequestOf<'site.report'>['issued']>
@@ -29,23 +22,11 @@ export class StoredTerms {
     this.#local = local
   }
 
-  /**
-   * Reads the stored result of the last contact with the center from the site's cluster.
-   *
-   * @returns undefined while the site's cluster is below feature level 7
-   */
-  static async read(
-    site: Pick<Admin, 'request'>,
-    local: () => Promise<Session>,
-  ): Promise<StoredTerms | undefined> {
+  /** Reads the stored result of the last contact with the center from the site's cluster. */
+  static async read(site: Pick<Admin, 'request'>, local: () => Promise<Session>): Promise<StoredTerms> {
     const stored = new StoredTerms(site, local)
-    try {
-      await stored.#read()
-      return stored
-    } catch (error) {
-      if (error instanceof RefusedError && TOO_OLD.includes(error.code)) return undefined
-      throw error
-    }
+    await stored.#read()
+    return stored
   }
 
   /**
@@ -93,5 +74,3 @@ export class StoredTerms {
     this.counters = counters
   }
 }
-
-const TOO_OLD: readonly string[] = ['levelTooLow', 'unknownOperation']

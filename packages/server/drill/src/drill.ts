@@ -272,10 +272,7 @@ function progressOf({ namespace, load, trials, watch, ownMembers }: Run): Progre
   }
 }
 
-/**
- * Adds a line to the cluster's history of administrative events. Returns false if that fails, for example because the
- * server runs release 0.5.0, which lacks this operation.
- */
+/** Adds a line to the cluster's history of administrative events. Returns false if that fails. */
 async function note(admin: Admin, line: Omit<RequestOf<'history.note'>, 'op'>): Promise<boolean> {
   try {
     await admin.request({ op: 'history.note', ...line })

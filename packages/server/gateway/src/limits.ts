@@ -79,7 +79,7 @@ export const limits = {
   unitKeptMs: 1_000,
   /**
    * How long the reverse proxy caches the license key's catalog. The proxy needs the catalog to find a module's
-   * products, and to work with members of an older version.
+   * products.
    */
   catalogKeptMs: 1_000,
   /**

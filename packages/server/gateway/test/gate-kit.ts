@@ -29,11 +29,10 @@ export async function startGate(
   more: Partial<GateUri> = {},
   settings: Partial<GateConfig> = {},
   key = license,
-  featureLevel?: number,
 ) {
   const vendor = generateKeyPair()
   t.testdir({ 'vendor.pem': vendor.publicKeyPem })
-  const place = await startPlace(t, { config: { license: { vendorPublicKey: 'vendor.pem' } }, featureLevel })
+  const place = await startPlace(t, { config: { license: { vendorPublicKey: 'vendor.pem' } } })
   const admin = openAdmin([place.address], { deadlineMs: 60_000 })
   t.teardown(() => admin.close())
   await admin.request({ op: 'key.install', file: formatKeyFile(signKey(key, vendor.privateKeyPem)) })

@@ -26,9 +26,9 @@ const key = exampleLicense({ products, features })
 
 type Call = readonly [gate: Gate, init?: RequestInit, query?: string]
 
-async function start(t: Test, product?: number, featureLevel?: number) {
+async function start(t: Test, product?: number) {
   const uri = product === undefined ? {} : { feature: undefined, product }
-  const kit = await startGate(t, uri, {}, key, featureLevel)
+  const kit = await startGate(t, uri, {}, key)
   const { admin, held } = kit
   /** Sends all calls at once. Gives the units in use when each one is at work or refused, and ends them. */
   const burst = async (calls: readonly Call[]) => {
@@ -63,28 +63,23 @@ async function start(t: Test, product?: number, featureLevel?: number) {
 const times = <T>(count: number, make: (at: number) => T): T[] =>
   Array.from({ length: count }, (_, at) => make(at))
 
-for (const [members, level] of [
-  ['current members', undefined],
-  ['older members', 7],
-] as const) {
-  await t.test(`with ${members}, no request takes a named unit`, async (t) => {
-    const { gate, burst } = await start(t, undefined, level)
-    t.strictSame(await burst(times(5, () => [gate])), { units: 4, refusals: ['exhausted'] })
-  })
+await t.test('no request takes a named unit', async (t) => {
+  const { gate, burst } = await start(t)
+  t.strictSame(await burst(times(5, () => [gate])), { units: 4, refusals: ['exhausted'] })
+})
 
-  await t.test(`with ${members}, a path with only a named product says so`, async (t) => {
-    const { gate } = await start(t, NAMED, level)
-    t.match(await (await fetch(`${gate.url}/rest`)).json(), { type: 'notAssigned', detail: /never gets one/ })
-  })
+await t.test('a path with only a named product says so', async (t) => {
+  const { gate } = await start(t, NAMED)
+  t.match(await (await fetch(`${gate.url}/rest`)).json(), { type: 'notAssigned', detail: /never gets one/ })
+})
 
-  for (const product of [FULL, BY_HOST]) {
-    await t.test(`with ${members}, two gates share no unit of product ${product}`, async (t) => {
-      const { gate, open, burst } = await start(t, product, level)
-      const other = await open()
-      const refusals = ['exhausted', 'exhausted']
-      t.strictSame(await burst([[gate], [other], [gate], [other]]), { units: 2, refusals })
-    })
-  }
+for (const product of [FULL, BY_HOST]) {
+  await t.test(`two gates share no unit of product ${product}`, async (t) => {
+    const { gate, open, burst } = await start(t, product)
+    const other = await open()
+    const refusals = ['exhausted', 'exhausted']
+    t.strictSame(await burst([[gate], [other], [gate], [other]]), { units: 2, refusals })
+  })
 }
 
 await t.test('rules apply to the host and the network of the gate', async (t) => {

@@ -1,10 +1,9 @@
 // Needs: cluster
 import { once } from 'node:events'
 import { connect as dial } from 'node:net'
-import { connect, type Session } from '@tranca/client'
 import { until as untilTrue } from '@tranca/tool/until'
 import t from 'tap'
-import { type Gate, loadGateConfig, openGate } from '../src/index.ts'
+import { type Gate, loadGateConfig } from '../src/index.ts'
 import { DESKTOP, ONE, REST, startGate } from './gate-kit.ts'
 
 t.setTimeout(800_000)
@@ -77,23 +76,6 @@ await t.test('requests that follow each other hand on the unit, but nobody has t
   t.equal(await get('/rest/one-too'), 201)
   t.equal(await get('/rest/one'), 201)
   await until(ONE, 0)
-})
-
-await t.test('a program that opens the sessions itself gets a new one after a loss', async (t) => {
-  const { config, place } = await startGate(t)
-  const sessions: Session[] = []
-  const gate = await openGate({
-    config,
-    connect: async () => {
-      sessions.push(await connect({ addresses: place.address, namespace: 'erp' }))
-      return sessions.at(-1)!
-    },
-    log: () => undefined,
-  })
-  t.teardown(() => gate.close())
-  t.equal((await ask(gate, '/rest/desk')).status, 201)
-  await sessions[0]!.close()
-  t.strictSame([(await ask(gate, '/rest/desk')).status, sessions.length], [201, 2])
 })
 
 await t.test('a service with threads keeps its units, and works on as many requests', async (t) => {

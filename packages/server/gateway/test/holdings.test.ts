@@ -1,9 +1,9 @@
 // Needs: time
 import { randomUUID } from 'node:crypto'
-import { type Admin, connect, openAdmin, type RequestOf } from '@tranca/client'
+import { connect } from '@tranca/client'
 import t from 'tap'
 import { openGateway } from '../src/index.ts'
-import { causeOf, findLost, readHolding } from '../src/routes/holding.ts'
+import { causeOf } from '../src/routes/holding.ts'
 import { REST, startGate } from './gate-kit.ts'
 
 t.setTimeout(800_000)
@@ -104,18 +104,6 @@ await t.test('each kind is held until it is taken away', async (t) => {
   await takeAll('A')
   t.strictSame(await lost([all[0], all[3], all[4]], 25_000), [0, 1, 2], 'a later grant is another one')
   await ask('DELETE', '/v1/owners/maria')
-})
-
-await t.test('a member of an older version gives the same answers', async (t) => {
-  const { id: session, ask, takeAll } = await openProgram()
-  const all = (await takeAll('old')).map((one) => readHolding(one, '', 'maria'))
-  const real = openAdmin([place.address])
-  t.teardown(() => real.close())
-  const older = { request: ({ held: _, ...request }: RequestOf<'session.get'>) => real.request(request) }
-  const holder = { admin: older as Admin, namespace: 'erp', session }
-  t.strictSame(await findLost(holder, all), [])
-  await ask('DELETE', '/v1/owners/maria')
-  t.strictSame(await findLost(holder, all), [0, 1, 2, 3, 4])
 })
 
 await t.test('a wait ends with a release and with the session', async (t) => {

@@ -25,11 +25,7 @@ export interface GatewayAnswer {
 
 export async function startPlace(
   t: Test,
-  {
-    config = {},
-    featureLevel,
-    ...options
-  }: Partial<GatewayOptions> & { readonly config?: object; readonly featureLevel?: number | undefined } = {},
+  { config = {}, ...options }: Partial<GatewayOptions> & { readonly config?: object } = {},
 ): Promise<TestGateway> {
   const [peer, client] = await freePorts(2)
   const address = `127.0.0.1:${client}`
@@ -45,8 +41,7 @@ export async function startPlace(
     })
   // The test may have put its own files there.
   const home = existsSync(t.testdirName) ? t.testdirName : t.testdir()
-  const environment = featureLevel === undefined ? {} : { featureLevel }
-  const open = () => openNode(parseConfig(text(), `${home}/n1.yml`), { environment })
+  const open = () => openNode(parseConfig(text(), `${home}/n1.yml`))
   let node = await open()
   t.teardown(() => node.close())
   const gateway = await openGateway({ listen: '127.0.0.1:0', cluster: { nodes: [address] }, ...options })

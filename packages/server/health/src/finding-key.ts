@@ -22,17 +22,9 @@ const CODE_ALIASES: ReadonlyMap<string, string> = new Map([
   ['refreshFails', 'notRefreshed'],
 ])
 
-export const withoutFigures = (text: string) => text.replace(/\d+/g, '0')
-
 function subjectsOf({ values }: SentenceData): string[] {
   const own = SUBJECTS.map((name) => values[name]).filter((value) => typeof value === 'string')
   return isSentenceData(values.advice) ? [...own, values.advice.code] : own
-}
-
-export function headOf(problem: SentenceData): string {
-  const { code, text } = problem
-  const subjects = code === 'unknown' ? [withoutFigures(text)] : subjectsOf(problem)
-  return [`#${CODE_ALIASES.get(code) ?? code}`, ...subjects].join(' ')
 }
 
 /** Returns the key that identifies a problem reported by a member: its code and its subjects, such as `#fork n2`. */
@@ -40,12 +32,12 @@ function problemKey(problem: SentenceData): string {
   const inner = Object.entries(problem.values).flatMap(([name, value]) =>
     name !== 'reason' && isSentenceData(value) ? subjectsOf(value) : [],
   )
-  return [headOf(problem), ...inner].join(' ')
+  return [`#${CODE_ALIASES.get(problem.code) ?? problem.code}`, ...subjectsOf(problem), ...inner].join(' ')
 }
 
 /**
- * The number of leading words of an alarm key that identify the problem, by finding code. For these codes, keys stored
- * by older releases continue with the text of a network error.
+ * The number of leading words of an alarm key that identify the problem, by finding code. For these codes, a key
+ * in an alarm's state file may continue with the text of a network error.
  */
 const KEY_WORD_COUNTS: Readonly<Record<string, number>> = { memberSilent: 2, unreached: 3, pathBroken: 4 }
 

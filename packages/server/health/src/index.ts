@@ -1,22 +1,19 @@
 export { byCause, type Cause } from './causes.ts'
 export { collectFacts, examineMembers } from './collect.ts'
-export { withoutNames } from './deprecated.ts'
 export { diagnose, type Topic, type TopicFinding } from './diagnose.ts'
 export { type Facts, factsOf, type MemberFacts, type Numbering } from './facts.ts'
 export type { Finding, FindingCode, Severity } from './finding.ts'
 export { type KeyOutline, outlineOf } from './key-outline.ts'
 export { checkBeforeStop } from './rules/before-stop.ts'
-export { hasOwnRule } from './rules/complaints.ts'
 export { checkUpgrade } from './rules/upgrade.ts'
 export { urgency } from './rules/worst.ts'
 export { NOBODY_THERE, silenceOf } from './silence.ts'
 export { type Votes, votesOf } from './survival.ts'
 export { assess } from './verdict/assess.ts'
 export { collectVerdict } from './verdict/quick.ts'
-/** @deprecated Kept for programs of earlier releases. Inside this project, use `ClusterVerdict`. */
 export type {
   Assessment,
-  ClusterVerdict as Verdict,
+  ClusterVerdict,
   Reason,
   Service,
   ServiceVerdict,

@@ -4,12 +4,10 @@ export { cutLines, isLeaderBehindCut, reportOn } from './cut-lines.ts'
 export { checks, isServing, obstaclesOf } from './diagnose.ts'
 export {
   BLOCKED,
-  headOf,
   keyOf,
   MEMORY_FULL,
   MEMORY_TIGHT,
   withoutCauses,
-  withoutFigures,
 } from './finding-key.ts'
 export { type Incident, incidentsOf } from './incidents/incidents.ts'
 export { storyOf } from './incidents/story.ts'

@@ -177,8 +177,8 @@ function withOutage(entry: TimelineEntry, outages: readonly Line[]): TimelineEnt
 }
 
 /**
- * Returns true if the history line is an election that ended an outage which has no line of its own. That happens below
- * feature level 8, for example during an upgrade. The election then represents the outage in the timeline.
+ * Returns true if the history line is an election that ended an outage which has no line of its own. A stored history can
+ * have such outages. The election then represents the outage in the timeline.
  */
 function representsOutage({ kind, reason, atMs, value }: Line, outages: readonly Line[]): boolean {
   return (

@@ -1,5 +1,5 @@
 import t from 'tap'
-import { byCause, diagnose, type Facts, verdictOf, withoutNames } from '../src/index.ts'
+import { byCause, diagnose, type Facts, verdictOf } from '../src/index.ts'
 import { lineOf, verdictLine } from '../src/texts/index.ts'
 import { cluster, nowMs } from './kit.ts'
 
@@ -61,7 +61,6 @@ t.test('a heap that fills up is a warning, also with little data', async (t) => 
 t.test('a removal that is not finished is a warning', async (t) => {
   const facts = factsWith({ removals: [{ namespace: 'shop', name: 'item-*' }] })
   t.match(lines(facts), [/removal of item-\* in namespace shop is not finished/])
-  t.notMatch(JSON.stringify(diagnose(withoutNames(facts))), /shop|item/)
 })
 
 t.test('no advice removes all sequences', async (t) => {
@@ -70,10 +69,8 @@ t.test('no advice removes all sequences', async (t) => {
 })
 
 t.test('whoever may not see names learns only how full it is', async (t) => {
-  const nearLimits = [{ namespace: 'shop', limit: 'sessionsMax', count: 8, max: 10 }]
-  const facts = withoutNames(factsWith({ largest: [items], nearLimits }))
-  t.strictSame(codes(facts), ['warn memoryUnnamed'])
-  t.notMatch(JSON.stringify(diagnose(facts)), /shop|item-of/)
+  const { kind, bytes } = items
+  t.strictSame(codes(factsWith({ largest: [{ kind, bytes }] })), ['warn memoryUnnamed'])
 })
 
 t.test('without an examination, the warning of the members stands', async (t) => {

@@ -34,7 +34,7 @@ t.test('a stuck lock names its holder, its waiters and the cure', async (t) => {
     `warn The lock month end in shop has turned away 1 request, the last one 1m ago. ${held}. Turned away: ana (erp1). ${cure}`,
     'warn At least 1 more lock is stuck. To see the queues of a namespace, run: tranca lock list --queued',
   ])
-  t.strictSame(linesOf({ 2: { stuckLocks: { count: 3, locks } } }), [], 'the leader is of an older release')
+  t.strictSame(linesOf({ 2: { stuckLocks: { count: 3, locks } } }), [], "only the leader's report counts")
 })
 
 t.test('a holder of several stuck locks has one finding, whose command frees them all', async (t) => {

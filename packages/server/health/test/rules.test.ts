@@ -1,3 +1,6 @@
+import type { NodeHealth } from '@tranca/client'
+import { reports } from '@tranca/node/texts'
+import { dataOf, type Sentence } from '@tranca/tool/sentences'
 import t from 'tap'
 import { diagnose, isServing } from '../src/diagnose.ts'
 import type { Facts } from '../src/facts.ts'
@@ -207,16 +210,23 @@ t.test('each trouble has its line', async (t) => {
   }
 })
 
+/** Returns the part of a member's health report that has these problems. */
+const reporting = (bad: readonly Sentence[], warn: readonly Sentence[] = []) => ({
+  problems: [...bad, ...warn].map((one) => ({
+    ...dataOf(one),
+    severity: bad.includes(one) ? 'bad' : 'warn',
+  })) as NonNullable<NodeHealth['problems']>,
+})
+
 t.test('what the nodes say themselves is told, once for all that say the same', async (t) => {
-  const doubt =
-    'numbers in doubt: 3, the oldest for 2 h: ask whether their documents were accepted (tranca x)'
-  const absent = 'hardlock: no hardlock of type soft was found. Plug the hardlock in again'
+  const doubt = reports.say('inDoubt', { inDoubt: 3, hours: 2 })
+  const absent = reports.say('otherCustomer', { serial: 'TRS-1' })
   const findings = checkHealth(
     cluster({
       health: {
-        1: { warnings: [doubt] },
-        2: { reasons: ['the disk is full'], warnings: [doubt, absent] },
-        3: { warnings: ["the clock of 'n2' is 40 s ahead of the clock of this node: correct the wrong one"] },
+        1: reporting([], [doubt]),
+        2: reporting([reports.say('diskFull')], [doubt, absent]),
+        3: reporting([], [reports.say('clockAhead', { name: 'n2', seconds: 40 })]),
       },
     }),
   )
@@ -388,7 +398,7 @@ t.test('outages and repeated elections are reported afterwards, and planned work
 
 t.test('whenever an ERP is not served, a finding says so and names the cause', (t) => {
   const follower = { role: 'follower' }
-  const leaderless = { reasons: ['no leader is known'] }
+  const leaderless = reporting([reports.say('noLeader')])
   const address = (state: string) => ({
     virtualAddress: { address: '10.0.0.9/24', interface: 'eth0', state },
   })
@@ -413,7 +423,7 @@ t.test('whenever an ERP is not served, a finding says so and names the cause', (
     ['one member is cut off', { health: { 3: leaderless } }, ['bad complaint']],
     [
       'a leader that cannot work',
-      { health: { 1: { leader: false, reasons: ['the disk is full'] } } },
+      { health: { 1: { leader: false, ...reporting([reports.say('diskFull')]) } } },
       ['outage complaint'],
     ],
     ['no hardlock', { status: { 1: proved() } }, ['outage noHardlock']],
@@ -456,7 +466,7 @@ t.test('whenever an ERP is not served, a finding says so and names the cause', (
       'held after a restore, said once',
       {
         status: { 1: { held: 4 } },
-        health: { 1: { warnings: ['counters held since a restore: 4. Compare'] } },
+        health: { 1: reporting([], [reports.say('countersHeld', { held: 4 })]) },
       },
       ['outage sequencesHeld'],
     ],
@@ -495,12 +505,7 @@ t.test('what will stop an ERP later is a warning now', (t) => {
     failure: { cause: 'timeout', reason: '9 ms', sinceMs: nowMs - days * DAY_MS },
   })
   const cases: [string, Parameters<typeof cluster>[0], string[]][] = [
-    [
-      'a short list at an older release',
-      { examination: { 2: { configured, disabledUnits: undefined } } },
-      ['warn configuredShort'],
-    ],
-    ['a short list at this release', { examination: { 2: { configured } } }, []],
+    ['a short list of members', { examination: { 2: { configured } } }, []],
     [
       'a unit that was only started',
       { examination: { 2: { disabledUnits: ['tranca.service'] } } },
@@ -733,7 +738,7 @@ t.test('the outcome is judged by the members that do not lead', async (t) => {
   t.strictSame(troubles(tried(served, long, failing(0))), ['outage notServed'])
   t.strictSame(troubles(tried(served, failing(4_000), failing(4_000))), ['info serviceInterrupted'])
   t.strictSame(troubles(tried(served, served, long)), ['warn notServedFrom'])
-  t.strictSame(troubles(tried(served)), ['info servedItself'], 'the others are of an earlier release')
+  t.strictSame(troubles(tried(served)), ['info servedItself'], 'the others have not tried yet')
   t.strictSame(troubles(tried(served, { ...long, address: '' })), ['info servedItself'])
   t.strictSame(troubles(tried(long)), ['outage notServed'])
   t.strictSame(troubles(tried({ ...served, ageMs: 60_000 })), ['info serviceUnknown'])

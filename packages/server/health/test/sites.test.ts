@@ -1,5 +1,5 @@
 import t from 'tap'
-import { diagnose, type Facts, verdictOf, withoutNames } from '../src/index.ts'
+import { diagnose, type Facts, verdictOf } from '../src/index.ts'
 import { verdictLine } from '../src/texts/index.ts'
 import { cluster } from './kit.ts'
 
@@ -47,7 +47,6 @@ await t.test('only a number that two places have issued is bad', async (t) => {
     'warn siteRangeUnknown',
     'warn siteRangeNotFetched',
   ])
-  t.strictSame(found(of('twice'), withoutNames), [])
 })
 
 await t.test('the verdict does not hide that two places issue the same numbers', async (t) => {

@@ -1,5 +1,5 @@
 import t from 'tap'
-import { byCause, diagnose, type Facts, sessionsMayLive, verdictOf, withoutNames } from '../src/index.ts'
+import { byCause, diagnose, type Facts, sessionsMayLive, verdictOf } from '../src/index.ts'
 import { silenceProblem } from '../src/silence.ts'
 import { type Language, verdictLine } from '../src/texts/index.ts'
 import { verdictOfProbe } from '../src/verdict/verdict.ts'
@@ -70,8 +70,10 @@ t.test('a restore is one cause, comes first, and names who is refused', async (t
     said(facts),
     'Numbers are STOPPED since -7s: 4 of 4 counters are held (nf/01, +3; refused: erp1); the restored data lacks 1 counter (shop:cte/01). Locks and licenses work.',
   )
+  // A caller that may see no names gets no stops in the examination.
+  const patients = facts.patients.map((one) => ({ ...one, examination: { ...one.examination!, stops: [] } }))
   t.equal(
-    said(withoutNames(facts), 'pt-BR'),
+    said({ ...facts, patients }, 'pt-BR'),
     'Números NÃO FUNCIONAM desde -7s: 4 de 4 contadores estão retidos; falta 1 contador nos dados restaurados. Travas e licenças funcionam.',
   )
   t.strictSame(causes(facts), ['sequencesHeld counterMissing countersHeld', 'drained'])
@@ -88,19 +90,8 @@ t.test('a restore is one cause, comes first, and names who is refused', async (t
   )
 })
 
-t.test('a leader of another release is believed as far as it reports', async (t) => {
-  t.match(
-    said(cluster({ license: { state: 'valid' } })),
-    /^It is not known whether numbers work: .* Locks and licenses work\.$/,
-  )
-  const warnings = [
-    'counters held since a restore: 2. Compare them with the ERP (tranca sequence list --held)',
-  ]
-  t.equal(
-    said(cluster({ license: { state: 'expired' }, health: { 1: { warnings } } })),
-    'Licenses are STOPPED: the license key has ended. Numbers are STOPPED for some: 2 counters are held. Locks work.',
-  )
-  t.equal(verdictOf(cluster()).licenses.state, 'unknown')
+t.test('a leader is believed as far as it reports', async (t) => {
+  t.equal(verdictOf(cluster()).licenses.state, 'unknown', 'it has not begun to serve')
   const stops = [{ service: 'locks', cause: 'later', isTotal: true }]
   t.match(said(cluster({ status: { 1: { service: { ...service, stops } } } })), /^Locks are STOPPED: later\./)
 })

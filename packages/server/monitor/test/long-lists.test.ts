@@ -2,9 +2,9 @@
 import { type Admin, connect, openAdmin } from '@tranca/client'
 import { collect } from '@tranca/client/internal'
 import { startDevCluster } from '@tranca/dev-cluster'
+import { surveyNumbering } from '@tranca/health/internal'
 import t from 'tap'
 import { Watch } from '../src/server/now.ts'
-import { readNumbering } from '../src/server/numbering.ts'
 import { Readings } from '../src/server/readings.ts'
 import { monitorOptions } from '../src/server/routes.ts'
 import { callerWith } from './callers.ts'
@@ -19,18 +19,8 @@ const cluster = await startDevCluster({ directory: t.testdir(), members: 1, port
 await cluster.whenReady()
 const { addresses, network } = cluster
 const session = await connect({ ...network, addresses, namespace, client: 'app-01', ttlMs: 300_000 })
-const today = openAdmin(addresses, { ...network, deadlineMs: 60_000 })
+const admin = openAdmin(addresses, { ...network, deadlineMs: 60_000 })
 await fillLists(session, count)
-
-/** A leader of 0.1.0 ignores the filters, and gives no total. */
-const older = {
-  statusOfAll: today.statusOfAll.bind(today),
-  ask: today.ask.bind(today),
-  async request({ only: _only, queued: _queued, ...request }: Record<string, unknown>) {
-    const { total: _total, ...answer } = (await today.request(request as never)) as Record<string, unknown>
-    return answer
-  },
-} as unknown as Admin
 
 function monitorOf(admin: Admin) {
   const { routes } = monitorOptions()
@@ -51,35 +41,29 @@ function monitorOf(admin: Admin) {
   }
 }
 
-for (const [leader, admin] of Object.entries({ today, older })) {
-  await t.test(`${count} counters and locks hide no gap and no queue: ${leader}`, async (t) => {
-    const ask = monitorOf(admin)
-    t.strictSame((await ask('gaps')).names, [last.sequence])
-    t.equal((await ask('sequences')).total, count + 1)
-    t.strictSame((await ask('sequences?find=zz2')).names, [last.sequence])
-    const locks = await ask('holdings')
-    t.strictSame([locks.total, locks.names[0], locks.rows[0]?.queued], [count + 1, last.lock, last.waiters])
-    t.strictSame((await ask('holdings?name=zz2')).names, [last.lock])
-    for (const list of ['sequences', 'holdings']) {
-      t.equal((await ask(`${list}?format=csv`)).lines.length, count + 2, `the export of ${list} is whole`)
-    }
-    const { numbering, attention } = await new Watch(new Readings()).look(admin)
-    t.strictSame(numbering, { counters: count + 1, gapsDue: 1 })
-    t.equal(attention.filter(({ code }) => code === 'gapsDue').length, 1)
+await t.test(`${count} counters and locks hide no gap and no queue`, async (t) => {
+  const ask = monitorOf(admin)
+  t.strictSame((await ask('gaps')).names, [last.sequence])
+  t.equal((await ask('sequences')).total, count + 1)
+  t.strictSame((await ask('sequences?find=zz2')).names, [last.sequence])
+  const locks = await ask('holdings')
+  t.strictSame([locks.total, locks.names[0], locks.rows[0]?.queued], [count + 1, last.lock, last.waiters])
+  t.strictSame((await ask('holdings?name=zz2')).names, [last.lock])
+  for (const list of ['sequences', 'holdings']) {
+    t.equal((await ask(`${list}?format=csv`)).lines.length, count + 2, `the export of ${list} is whole`)
+  }
+  const { numbering, attention } = await new Watch(new Readings()).look(admin)
+  t.strictSame(numbering, { counters: count + 1, gapsDue: 1 })
+  t.equal(attention.filter(({ code }) => code === 'gapsDue').length, 1)
 
-    const first = await collect(admin, { op: 'lock.list', namespace }, 'locks', { limit: 3 })
-    t.strictSame([first.rows.length, first.total], [3, count + 1], 'a cut list knows its total')
-    const where = ({ queued }: { queued: number }) => queued > 0
-    const queued = await collect(admin, { op: 'lock.list', namespace, queued: true }, 'locks', {
-      limit: 3,
-      where,
-    })
-    t.strictSame([queued.rows.map(({ name }) => name), queued.total], [[last.lock], 1])
-  })
-}
+  const first = await collect(admin, { op: 'lock.list', namespace }, 'locks', { limit: 3 })
+  t.strictSame([first.rows.length, first.total], [3, count + 1], 'a cut list knows its total')
+  const queued = await collect(admin, { op: 'lock.list', namespace, queued: true }, 'locks', { limit: 3 })
+  t.strictSame([queued.rows.map(({ name }) => name), queued.total], [[last.lock], 1])
+})
 
 await t.test('doctor and alarms read only the counter that needs attention', async (t) => {
-  const numbering = await readNumbering(today, Date.now())
+  const numbering = await surveyNumbering(admin, Date.now())
   t.strictSame([numbering?.counters.map(({ name }) => name), numbering?.gapsDue?.count], [[last.sequence], 1])
 })
 
@@ -88,14 +72,14 @@ await t.test('a page that does not fit into a frame is read in parts', async (t)
   const names = Array.from({ length: 1_000 }, (_, at) => `wide/${at}/`.padEnd(512, 'x'))
   await Promise.all(names.map((name) => owner.lock(name)))
   const request = { op: 'lock.list', namespace, prefix: 'wide/' } as const
-  await t.rejects(today.request({ ...request, limit: 1_000 }), { code: 'answerTooLarge' })
-  const { rows } = await collect(today, request, 'locks')
+  await t.rejects(admin.request({ ...request, limit: 1_000 }), { code: 'answerTooLarge' })
+  const { rows } = await collect(admin, request, 'locks')
   t.strictSame(
     rows.map(({ name }) => name),
     names.toSorted(),
   )
 })
 
-await today.close()
+await admin.close()
 await session.close()
 await cluster.close()

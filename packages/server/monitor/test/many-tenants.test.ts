@@ -1,8 +1,8 @@
 import { type Admin, RefusedError } from '@tranca/client'
+import { surveyNumbering } from '@tranca/health/internal'
 import t from 'tap'
 import { NamedReading } from '../src/server/named-reading.ts'
 import { allDoubts } from '../src/server/names.ts'
-import { numberingOf } from '../src/server/numbering.ts'
 
 const NOW_MS = Date.UTC(2026, 11, 18)
 
@@ -30,7 +30,7 @@ await t.test('doctor keeps few rows, and no tenant hides the troubles of another
     flood: results(30_000, { differences: 1 }),
     shop: results(1, { differences: 1 }),
   })
-  const { agreed, reconciliations, unread } = await numberingOf(admin, NOW_MS)
+  const { agreed, reconciliations, unread } = await surveyNumbering(admin, NOW_MS)
   t.strictSame(agreed, { documents: 60_000, wallMs: NOW_MS })
   t.strictSame([reconciliations.length, reconciliations.at(-1)?.namespace], [10_001, 'shop'])
   t.strictSame(unread, { count: 2, namespace: 'busy' })
@@ -50,6 +50,6 @@ await t.test('the healthy counters of a leader without filters hide no trouble',
   const scope = { company: '', branch: '', period: '' }
   const healthy = { name: 'fine', scope, spec: { prefix: '' }, gaps: 0, left: 90, capacity: 99 }
   const sequences = [...rows(10_001, healthy), { ...healthy, name: 'used up', left: 0 }]
-  const { counters, unread } = await numberingOf(adminOf({ erp: () => ({ sequences }) }).admin, NOW_MS)
+  const { counters, unread } = await surveyNumbering(adminOf({ erp: () => ({ sequences }) }).admin, NOW_MS)
   t.strictSame([counters.length, counters[0]?.name, unread], [1, 'used up', undefined])
 })

@@ -114,7 +114,10 @@ t.test('a full disk, an ending certificate and an old backup need attention', (t
   const members = [1, 2, 3].map((id) => ({ id, name: `n${id}`, role: 'voter', alive: true }))
   const patients = members.map(({ id, name }) => ({
     status: { node: id, name, members, version: '1' },
-    health: { leader: id === 1, reasons: [], warnings: ['a soft hardlock is in use'] },
+    health: {
+      leader: id === 1,
+      problems: [{ code: 'softHardlock', values: {}, text: 'a soft hardlock is in use', severity: 'warn' }],
+    },
     examination: {
       configured: members,
       settings: {},

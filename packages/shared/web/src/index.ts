@@ -1,7 +1,5 @@
 /** The kit of the web pages. The look is in `look/`: tokens.css, then kit.css. */
 
-/** @deprecated Kept for programs of earlier releases. Inside this project, use `ServerAnswer`. */
-export type { ServerAnswer as Answer } from './answer.tsx'
 export { useAnswer } from './answer.tsx'
 export { type Asking, Problem, Server } from './ask.ts'
 export {
@@ -36,8 +34,6 @@ export {
   type Tone,
   Two,
 } from './parts.tsx'
-/** @deprecated Kept for programs of earlier releases. Inside this project, use `PageLocation`. */
-export type { PageLocation as Place } from './place.ts'
 export { changeQuery, followLinks, go, placeOf, usePlace } from './place.ts'
 export { Rows, type RowsColumn, type RowsRow } from './rows.tsx'
 export { type Segment, Segments } from './segments.tsx'

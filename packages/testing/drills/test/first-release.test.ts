@@ -91,7 +91,6 @@ await t.test('a cluster with TLS is killed and starts with this version; its pro
     1,
     'a program of then with the client of today',
   )
-  t.equal((await today.request({ op: 'license.pool', owner: 'db2', product: 4092, max: 1 })).units, 1)
   await today.close()
 
   const {

@@ -1,12 +1,10 @@
 import { counterKey } from '@tranca/protocol'
-import { EVIDENCE_LEVEL } from '../../levels.ts'
 import type { Range } from '../compare.ts'
 import { reportDocumented } from '../missing-rows.ts'
 import { single } from '../ranges.ts'
 import { type Author, attempt, CounterRepair, passing } from '../release.ts'
 import type { Requester } from '../types.ts'
 import { VoidedNumbers } from '../voided.ts'
-import { keyOf } from './names.ts'
 import type { CounterFacts, SettlementFacts, Step } from './types.ts'
 
 interface Work {
@@ -82,11 +80,9 @@ async function applyStep(work: Work, release: CounterRepair, step: Step): Promis
     case 'usedFree':
       return attempt(release.useFree(step, gaps))
     case 'found':
-      return markFound(work, step)
-    case 'gap': {
-      const replace = facts.evidence.level >= EVIDENCE_LEVEL && { replace: true }
-      return session.request({ op: 'sequence.declareLost', ...declaration(step), ...replace })
-    }
+      return reportDocumented(session, { name, scope }, [step])
+    case 'gap':
+      return session.request({ op: 'sequence.declareLost', ...declaration(step), replace: true })
     case 'gapFree':
       return attempt(session.request({ op: 'sequence.gap', ...declaration(step) }))
     case 'confirm':
@@ -110,19 +106,5 @@ async function applyStep(work: Work, release: CounterRepair, step: Step): Promis
     }
     default:
       return false
-  }
-}
-
-async function markFound({ session, facts, counter, author }: Work, { from, to }: Range): Promise<void> {
-  const { name, scope } = counter
-  if ((await reportDocumented(session, { name, scope }, [{ from, to }])) !== undefined) return
-  for (const { database, missing } of facts.databases) {
-    if (missing.some((one) => keyOf(one) === keyOf(counter)))
-      await session.request({
-        op: 'sequence.acceptDatabase',
-        database,
-        reason: author.reason,
-        numbers: { name, scope, from, to },
-      })
   }
 }

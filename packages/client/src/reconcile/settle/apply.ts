@@ -1,4 +1,3 @@
-import { EVIDENCE_LEVEL } from '../../levels.ts'
 import { listCountersOf } from '../counter-keys.ts'
 import { readDatabases } from '../read-databases.ts'
 import { type Author, passing } from '../release.ts'
@@ -107,7 +106,7 @@ async function expectSequences(
 async function applyFinalStep(
   session: Requester,
   step: Step,
-  { namespace, evidence }: SettlementFacts,
+  { namespace }: SettlementFacts,
   author: Author,
 ): Promise<boolean> {
   if (step.code === 'record') {
@@ -133,9 +132,9 @@ async function applyFinalStep(
     // such counters continue without a correction.
     if ((await listCountersOf(session, [namespace], { only: 'held' })).length > 0) return false
     const request = { op: 'sequence.accept', name: '', ...author } as const
-    const isOnlyHere =
-      evidence.level < EVIDENCE_LEVEL ||
-      (await session.request({ ...request, everywhere: true }).then(() => false, passing('denied')))
+    const isOnlyHere = await session
+      .request({ ...request, everywhere: true })
+      .then(() => false, passing('denied'))
     if (isOnlyHere) await session.request(request)
   }
   return true

@@ -9,7 +9,7 @@ import { openSorter } from '../reconcile.ts'
 import { SequenceNames } from '../removed.ts'
 import { PERIOD, type Sorter } from '../sorter.ts'
 import type { DocumentNumber, ReconcileOptions, Requester } from '../types.ts'
-import { readEvidence } from './evidence.ts'
+import { whenIdle } from './evidence.ts'
 import { FloorFinder } from './floors.ts'
 import { groupBy } from './names.ts'
 import { looseName, NewSpellings } from './spellings.ts'
@@ -47,7 +47,7 @@ export async function readDocuments(
   if (since !== undefined && !PERIOD.test(since))
     throw new ReconcileError('option', { field: 'since', value: since, expected: '2026' })
   const startMs = wallNow()
-  const evidence = await readEvidence(session)
+  const evidence = await whenIdle(session)
   const readMs = evidence.nowMs - (wallNow() - startMs) - ageMs
   const takers = new Map<string, Sorter | FloorFinder>()
   const names = new SequenceNames(session)

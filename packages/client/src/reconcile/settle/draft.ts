@@ -177,9 +177,9 @@ export class Draft {
     ]
     this.put({ code: 'last', id: this.idOf('last', counter), ...counter, about, isOptional: true }, 'number')
     if (!hasEvidence) return false
-    // Scripts written for release 0.4.0 answer the question `complete` (is the document list complete?), but not
-    // `latest` (is this the counter's last number?). So the first answer also counts for the second question, except
-    // for a partial list: a list that is complete for one month says nothing about later numbers.
+    // If `latest` (is this the counter's last number?) has no answer, the answer to `complete` (is the document list
+    // complete?) counts for it. A partial list is the exception: a list that is complete for one month says nothing
+    // about later numbers.
     const isPart = this.answerTo('range') === 'yes' || this.ranges.size > 0
     const answer = this.answerTo('latest') ?? (isPart ? undefined : this.answerTo('complete'))
     if (isListed && !this.mayBeCut && answer === 'yes') return true

@@ -1,4 +1,3 @@
-import { EVIDENCE_LEVEL, SETTLE_LEVEL } from '../../levels.ts'
 import { collect } from '../../lists.ts'
 import { CounterKeys, listCountersOf, partsOf } from '../counter-keys.ts'
 import { ReconcileError } from '../error.ts'
@@ -8,7 +7,7 @@ import { type Database, readDatabases } from '../read-databases.ts'
 import { earlierThan } from '../reconcile.ts'
 import { isRemovedCounter } from '../removed.ts'
 import type { Requester } from '../types.ts'
-import { readEvidence } from './evidence.ts'
+import { whenIdle } from './evidence.ts'
 import { type CounterName, groupBy, keyOf, latestOf } from './names.ts'
 import type { CounterFacts, Evidence, Selection, SettlementFacts, SortedDocuments } from './types.ts'
 
@@ -29,21 +28,10 @@ export async function gatherFacts(
 ): Promise<SettlementFacts> {
   const { namespace } = session
   const { documents, selection = documents?.selection ?? {}, inFiles = [] } = given
-  const evidence = await readEvidence(session)
+  const evidence = await whenIdle(session)
   const base = { namespace, selection, documents, evidence }
-  if (evidence.level < SETTLE_LEVEL && inFiles.length === 0)
-    return {
-      ...base,
-      counters: [],
-      names: [],
-      gaplessNames: [],
-      latest: [],
-      databases: [],
-      unknownClaims: [],
-      reconciliations: [],
-    }
   const listed = await listCountersOf(session, [namespace])
-  const databases = evidence.level < SETTLE_LEVEL ? [] : await readDatabases(session, namespace)
+  const databases = await readDatabases(session, namespace)
   const doubts = groupBy(await readDoubts(session, evidence), keyOf)
   const { claims, unknownClaims } = await readClaims(session, databases, [...listed, ...evidence.refused])
   const hasIdleNumbers = (one: Counter | undefined) =>
@@ -112,7 +100,7 @@ function mayCover(documents: SortedDocuments | undefined, name: string): documen
 async function readCounter(
   session: Requester,
   { name, scope }: CounterName,
-  { namespace, documents, evidence }: Pick<SettlementFacts, 'namespace' | 'documents' | 'evidence'>,
+  { namespace, documents }: Pick<SettlementFacts, 'namespace' | 'documents'>,
 ) {
   const about = { namespace, name, scope }
   const reader = new ClusterReader(session, name)
@@ -121,7 +109,7 @@ async function readCounter(
     throw new ReconcileError('field', { field: 'period', expected: spec.reset })
   const isListed = mayCover(documents, name)
   const isHeld = heldFrom !== undefined
-  const hasTables = evidence.level >= EVIDENCE_LEVEL && (isHeld || isListed)
+  const hasTables = isHeld || isListed
   const hasRanges = isListed && spec.kind === 'gapless' && spec.reset === 'never'
   return {
     ...{ name, scope, spec, isHeld, committed },

@@ -1,6 +1,6 @@
 import { listCountersOf } from '../counter-keys.ts'
 import type { Requester } from '../types.ts'
-import { readEvidence } from './evidence.ts'
+import { whenIdle } from './evidence.ts'
 import { isSelected, labelOf, latestOf } from './names.ts'
 import type { Selection } from './types.ts'
 
@@ -12,7 +12,7 @@ export async function invoiceCounters(
   session: Requester,
   selection: Selection,
 ): Promise<Record<'label' | 'sequence' | 'company' | 'branch', string>[] | undefined> {
-  const { refused, floors } = await readEvidence(session)
+  const { refused, floors } = await whenIdle(session)
   const known = [...(await listCountersOf(session, [session.namespace])), ...refused, ...floors]
   const counters = latestOf(known.filter((one) => isSelected(one, selection)))
   if (counters.length <= (selection.name === undefined ? 0 : 1)) return undefined

@@ -1,6 +1,5 @@
-import { EVIDENCE_LEVEL } from '../../levels.ts'
 import type { Gap } from '../compare.ts'
-import { ALL, clipped, END, overlap, without } from '../ranges.ts'
+import { ALL, clipped, END, joined, overlap, without } from '../ranges.ts'
 import { type Coverage, causeOf, coverageOf } from './check-list.ts'
 import type { CounterView } from './counter-view.ts'
 import type { Draft } from './draft.ts'
@@ -85,8 +84,7 @@ function planUnknown(
   const unused = clipped(without(unknown, [...used, ...offline], digits), coverage ?? ALL)
   if (draft.facts.documents?.isInvoices || draft.ranges.has(keyOf(facts)))
     draft.open.push(...view.summary('unknownUse', without(unknown, [...used, ...offline, ...unused], digits)))
-  if (draft.facts.evidence.level < EVIDENCE_LEVEL) draft.notes.push(...view.summary('exportLost', unused))
-  else if (coverage === undefined || draft.answerTo('complete') === 'no')
+  if (coverage === undefined || draft.answerTo('complete') === 'no')
     draft.open.push(...view.summary('unknownUse', unused))
   else if (unused.length > 0) {
     draft.relyOnList(view.lines('noDocument', unused))
@@ -104,7 +102,7 @@ function planMissing(
 ): void {
   const { lacked, facts, values, digits } = view
   const { gone } = coverage
-  const { documents, evidence } = draft.facts
+  const { documents } = draft.facts
   const found = view.inList(lacked)
   const absent = view.notInList(lacked.filter(({ isLoss }) => isLoss))
   const lost = clipped(absent, coverage)
@@ -130,11 +128,7 @@ function planMissing(
       draft.refusals.push(causeOf(view, later.length > 0 ? later : lost))
   }
   add(draft, view.lines('found', isPart ? found : [...found, ...outside]))
-  // Below feature level 7, numbers that are already in a gap record cannot be moved into a new one. Leave those numbers
-  // out of the new gaps, and report them.
-  const recorded = evidence.level < EVIDENCE_LEVEL ? overlap(gone, facts.gaps, digits) : []
-  add(draft, view.lines('gap', without([...lost, ...gone], recorded, digits)))
-  reportUnresolved(draft, view, 'needsLevel', recorded)
+  add(draft, view.lines('gap', joined([...lost, ...gone], digits)))
 }
 
 function planDifferences(draft: Draft, view: CounterView): void {

@@ -1,5 +1,4 @@
 import { counterKey } from '@tranca/protocol'
-import { EVIDENCE_LEVEL } from '../../levels.ts'
 import type { Database } from '../read-databases.ts'
 import type { CounterView } from './counter-view.ts'
 import type { Draft } from './draft.ts'
@@ -9,13 +8,7 @@ import type { ListedFloor, OpenItem } from './types.ts'
 
 // This file plans the corrections that concern a whole namespace. They are planned after those of the single counters.
 
-const STOPPED: ReadonlySet<OpenItem['code']> = new Set([
-  'held',
-  'heldNew',
-  'notRead',
-  'undefined',
-  'undefinedAt6',
-] as const)
+const STOPPED: ReadonlySet<OpenItem['code']> = new Set(['held', 'heldNew', 'notRead', 'undefined'] as const)
 
 /** The age after which an unchanged comparison result is stored again, if its counter has issued numbers since. */
 const RESULT_AGE_MS = 3_600_000
@@ -42,7 +35,7 @@ export function planUnknownSequences(draft: Draft): void {
       .map((one) => withAnswer(draft, one))
       .filter((one) => magnitudeOf(one.value) > magnitudeOf(recorded.get(keyOf(one)) ?? ''))
     if (evidence.heldMs === undefined) draft.open.push({ code: 'unknownSequence', name })
-    else if (floors[0]!.value === '' || evidence.level < EVIDENCE_LEVEL) needDefinition(draft, name)
+    else if (floors[0]!.value === '') draft.open.push({ code: 'undefined', name })
     else if (!disputed.has(name)) planFloors(draft, name, raised)
   }
   for (const floor of evidence.floors)
@@ -73,7 +66,7 @@ function planFloors(draft: Draft, name: string, floors: readonly ListedFloor[]):
     .map(({ absent: count, ...floor }) => ({ code: 'holes', ...floor, count }) as const)
   if (holes.length > 0 && !draft.ask({ code: 'skips', id: `skips:${name}`, name, about: holes })) {
     draft.open.push(...holes)
-    needDefinition(draft, name)
+    draft.open.push({ code: 'undefined', name })
     return
   }
   const held = floors.filter(
@@ -105,13 +98,10 @@ function planUnknownClaims(draft: Draft): Set<string> {
       draft.open.push(line)
       if (documents !== undefined) draft.relyOnList([line])
     } else draft.open.push({ code: 'heldNew', name })
-    if ((documents !== undefined || disputed.has(name)) && !names.includes(name)) needDefinition(draft, name)
+    if ((documents !== undefined || disputed.has(name)) && !names.includes(name))
+      draft.open.push({ code: 'undefined', name })
   }
   return disputed
-}
-
-function needDefinition({ open, facts }: Draft, name: string): void {
-  open.push({ code: facts.evidence.level < EVIDENCE_LEVEL ? 'undefinedAt6' : 'undefined', name })
 }
 
 /** Plans the steps that update the cluster's stored results of comparing the sequences with the ERP's documents. */

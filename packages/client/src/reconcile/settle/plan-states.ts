@@ -1,4 +1,3 @@
-import { EVIDENCE_LEVEL } from '../../levels.ts'
 import type { Range } from '../compare.ts'
 import { overlap, without } from '../ranges.ts'
 import type { CounterView } from './counter-view.ts'
@@ -45,12 +44,8 @@ export function planVoided(draft: Draft, view: CounterView, { skipped }: Move): 
   for (const fault of view.faults('voided')) {
     const { protocol } = fault
     const ranges = overlap([fault], reached, digits)
-    // Below feature level 7, the cluster cannot split a gap record.
-    const recorded =
-      draft.facts.evidence.level < EVIDENCE_LEVEL ? overlap(ranges, [...facts.gaps, ...skipped], digits) : []
-    reportUnresolved(draft, view, 'needsLevel', recorded)
     const code = protocol === undefined ? 'voidedFiled' : 'voidedAccepted'
-    for (const line of view.lines(code, without(ranges, recorded, digits)))
+    for (const line of view.lines(code, ranges))
       draft.steps.push({ ...line, ...(protocol !== undefined && { protocol }) })
   }
 }

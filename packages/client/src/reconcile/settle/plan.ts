@@ -1,4 +1,3 @@
-import { SETTLE_LEVEL } from '../../levels.ts'
 import { largest } from '../ranges.ts'
 import { checkAbsences, checkList } from './check-list.ts'
 import { CounterView } from './counter-view.ts'
@@ -48,8 +47,7 @@ const ORDER: readonly Question['code'][] = [
  */
 export function planSettlement(facts: SettlementFacts, answers: Answers = {}): SettlementPlan {
   const draft = new Draft(withEmptySequences(facts, answers), answers)
-  if (facts.evidence.level < SETTLE_LEVEL) draft.refusals.push({ code: 'levelTooLow' })
-  else if (draft.facts.documents !== undefined) checkList(draft, draft.facts.documents)
+  if (draft.facts.documents !== undefined) checkList(draft, draft.facts.documents)
   if (draft.refusals.length === 0) planAll(draft)
   const isRefused = draft.firmRefusals.length > 0
   // A refused document list does not count as wrong while the user is being asked whether to compare only the numbers
@@ -95,9 +93,7 @@ export function planTables(facts: SettlementFacts, answers: Answers) {
   const byCounter = <T extends Line>(lines: T[]) =>
     groupBy(lines, ({ name, scope }) => keyOf({ name: name!, scope: scope! }))
   const steps = byCounter(draft.steps)
-  const unused = byCounter(
-    [...draft.open, ...draft.notes].filter(({ code }) => code === 'unknownUse' || code === 'exportLost'),
-  )
+  const unused = byCounter(draft.open.filter(({ code }) => code === 'unknownUse'))
   return views.map(({ facts: counter, rows }) => ({
     counter,
     steps: steps.get(keyOf(counter)) ?? [],

@@ -94,8 +94,8 @@ export class AuditTrail {
       )
       return true
     } catch (error) {
-      // A retry cannot help if the cluster refuses the event with any code but `busy`, as members of an older version
-      // do. Nor can a retry help after a 401, which means that the gateway itself has no credentials.
+      // A retry cannot help if the cluster refuses the event with any code but `busy`. Nor can a retry help after a 401,
+      // which means that the gateway itself has no credentials.
       const isFinal =
         error instanceof RefusedError ? error.code !== 'busy' : (error as { status?: number }).status === 401
       if (isFinal && !this.#hasWarned)

@@ -236,9 +236,7 @@ export class Caller {
     // check need not wait that long, because the cached identity can be used.
     const options = this.#principal === undefined ? { deadlineMs: limits.answerMs } : {}
     try {
-      // A node of an earlier version accepts the caller without reporting the caller's identity, so use an empty name
-      // and the role `monitor`. That version has no unnamed tokens.
-      this.#principal = (await this.admin.principal(options)) ?? { name: '', role: 'monitor' }
+      this.#principal = await this.admin.principal(options)
     } catch (error) {
       // While no node responds, no credentials can be checked, so a caller keeps its cached identity. Fail only if the
       // credentials were rejected or no identity is cached.

@@ -18,8 +18,8 @@ export interface Rights {
 
 export const unlimited: Rights = { isLimited: false }
 /**
- * The rights that are assumed while no member has reported the caller's rights, because none has responded yet or the
- * member is of an older version. The members still authorize each of the caller's requests.
+ * The rights that are assumed while no member has reported the caller's rights, because none has responded yet. The
+ * members still authorize each of the caller's requests.
  */
 const unknown: Rights = { isLimited: true }
 

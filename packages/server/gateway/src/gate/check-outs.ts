@@ -1,10 +1,8 @@
 import { randomBytes } from 'node:crypto'
 import { hostname } from 'node:os'
-import { type Grant, RefusedError, type Wanted } from '@tranca/client'
+import { type Connector, type Grant, RefusedError, type Wanted } from '@tranca/client'
 import { limits } from '../limits.ts'
-import type { Cluster } from './cluster.ts'
 import type { Catalog, ClusterFacts, Facts } from './cluster-facts.ts'
-import { attemptsFor } from './older-members.ts'
 
 const WEB_SERVICES = 'webservices'
 
@@ -41,7 +39,7 @@ function choicesFor(module: number, { products, features, modules = [] }: Catalo
  * proxied service.
  */
 export class CheckOuts {
-  readonly #cluster: Cluster
+  readonly #cluster: Connector
   readonly #facts: ClusterFacts
   readonly #host = hostname()
   /**
@@ -50,7 +48,7 @@ export class CheckOuts {
    */
   readonly #id = randomBytes(4).toString('hex')
 
-  constructor(cluster: Cluster, facts: ClusterFacts) {
+  constructor(cluster: Connector, facts: ClusterFacts) {
     this.#cluster = cluster
     this.#facts = facts
   }
@@ -77,20 +75,14 @@ export class CheckOuts {
     return ask(otherwise)
   }
 
-  async #ask(asked: Wanted, user: string, { catalog, knowsRequests, address }: Facts): Promise<Grant> {
-    const attempts = knowsRequests ? [{ wanted: asked, hidesHost: false }] : attemptsFor(asked, catalog)
-    let refusal: unknown
-    for (const { wanted, hidesHost } of attempts) {
-      const host = hidesHost ? user : this.#host
-      const request = { user, host, isRequest: true, ...(address !== undefined && { hostAddress: address }) }
-      try {
-        return await this.#cluster.owner(user).license(wanted, { ...request, deadlineMs: limits.checkOutMs })
-      } catch (error) {
-        if (!allowsNext(error)) throw error
-        refusal ??= error
-      }
+  #ask(wanted: Wanted, user: string, { address }: Facts): Promise<Grant> {
+    const request = {
+      user,
+      host: this.#host,
+      isRequest: true,
+      ...(address !== undefined && { hostAddress: address }),
     }
-    throw refusal ?? new RefusedError('license.checkout', 'notAssigned', {})
+    return this.#cluster.owner(user).license(wanted, { ...request, deadlineMs: limits.checkOutMs })
   }
 }
 

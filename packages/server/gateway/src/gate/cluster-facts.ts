@@ -1,20 +1,13 @@
 import { isIP } from 'node:net'
-import { RefusedError, type Session } from '@tranca/client'
-import { REQUEST_LEVEL } from '@tranca/client/internal'
+import { type Connector, RefusedError, type Session } from '@tranca/client'
 import type { LicenseKey } from '@tranca/license-key'
 import { isLoopback, isWildcard, parseAddress } from '@tranca/protocol'
 import { limits } from '../limits.ts'
-import type { Cluster } from './cluster.ts'
 
 export type Catalog = Pick<LicenseKey, 'products' | 'features' | 'modules'>
 
 export interface Facts {
   readonly catalog: Catalog
-  /**
-   * True if all members support the field `isRequest` of a license check-out, which says that the unit is for an HTTP
-   * request and not for a person.
-   */
-  readonly knowsRequests: boolean
   /** The IP address of the gate (the licensing reverse proxy), which license rules may match. */
   readonly address: string | undefined
 }
@@ -24,19 +17,19 @@ const NO_KEY: Catalog = { products: [], features: [] }
  * The catalog and other check-out data that the gate (the licensing reverse proxy) assumes if it started in emergency
  * mode and has not yet read them from the cluster.
  */
-const UNKNOWN: Facts = { catalog: NO_KEY, knowsRequests: true, address: undefined }
+const UNKNOWN: Facts = { catalog: NO_KEY, address: undefined }
 
 /**
  * Reads and caches the data that the gate (the licensing reverse proxy) needs to request a unit: the license key's
- * catalog, the cluster's feature level and the gate's own address. In emergency mode, the last data stays in use.
+ * catalog and the gate's own address. In emergency mode, the last data stays in use.
  */
 export class ClusterFacts {
-  readonly #cluster: Cluster
+  readonly #cluster: Connector
   readonly #listen: string
   #last: { readonly facts: Facts; readonly session: Session; readonly readMs: number } | undefined
   #reading: Promise<Facts> | undefined
 
-  constructor(cluster: Cluster, listen: string) {
+  constructor(cluster: Connector, listen: string) {
     this.#cluster = cluster
     this.#listen = listen
   }
@@ -44,15 +37,14 @@ export class ClusterFacts {
   /**
    * Returns the license key's catalog and the other data needed for a license check-out, from the cache if possible.
    *
-   * @param needsCatalog true if the catalog must be up to date. If false, and the members support `isRequest`, the data
-   *   is read only once per session.
+   * @param needsCatalog true if the catalog must be up to date. If false, the data is read only once per session.
    */
   async get(needsCatalog: boolean): Promise<Facts> {
     const last = this.#last
     if (this.#cluster.isEmergency) return last?.facts ?? UNKNOWN
     if (last !== undefined && !last.session.signal.aborted) {
       const isFresh = performance.now() - last.readMs <= limits.catalogKeptMs
-      if (isFresh || (last.facts.knowsRequests && !needsCatalog)) return last.facts
+      if (isFresh || !needsCatalog) return last.facts
     }
     this.#reading ??= this.#read().finally(() => {
       this.#reading = undefined
@@ -64,14 +56,12 @@ export class ClusterFacts {
     const options = { deadlineMs: limits.checkOutMs }
     try {
       const session = await this.#cluster.session(options)
-      const [{ body }, { status }, { address }] = await Promise.all([
+      const [{ body }, { address }] = await Promise.all([
         session.request({ op: 'key.show' }, options),
-        session.request({ op: 'status' }, options),
         session.request({ op: 'session.get', session: session.id }, options),
       ])
       const facts = {
         catalog: body === '' ? NO_KEY : (JSON.parse(body) as Catalog),
-        knowsRequests: status.featureLevel >= REQUEST_LEVEL,
         address: ownAddress(this.#listen, address),
       }
       this.#last = { facts, session, readMs: performance.now() }

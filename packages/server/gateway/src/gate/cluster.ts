@@ -1,15 +1,10 @@
-import { Connector, type ConnectorOptions, type Session } from '@tranca/client'
+import { Connector, type ConnectorOptions } from '@tranca/client'
 import type { Logger } from 'pino'
-
-/** The part of the client library's `Connector` that the gate (the licensing reverse proxy) uses. */
-export interface Cluster extends Pick<Connector, 'isEmergency' | 'session' | 'close'> {
-  owner(name: string): Pick<ReturnType<Connector['owner']>, 'license'>
-}
 
 /**
  * Creates a `Connector` to the cluster, and logs its lost sessions, background errors and changes of emergency mode.
  */
-export function openConnector(options: ConnectorOptions, logger: Logger): Cluster {
+export function openConnector(options: ConnectorOptions, logger: Logger): Connector {
   let said = ''
   const complain = (problem: string) => {
     if (problem !== said) logger.error(problem)
@@ -30,28 +25,4 @@ export function openConnector(options: ConnectorOptions, logger: Logger): Cluste
         reason === 'cluster' ? 'the cluster answers again' : 'the day of the emergency key is over',
       ),
     )
-}
-
-/**
- * Adapts the deprecated option `connect` to the `Cluster` interface. The function `connect` is called for the first
- * session, and again after a session is lost.
- */
-export function sessionsOf(connect: () => Promise<Session>): Cluster {
-  let latest: Promise<Session> | undefined
-  const open = async (): Promise<Session> => {
-    const opened = await connect().catch((error: unknown) => {
-      latest = undefined
-      throw error
-    })
-    if (opened.signal.aborted) latest = undefined
-    opened.signal.addEventListener('abort', () => (latest = undefined))
-    return opened
-  }
-  const session = () => (latest ??= open())
-  return {
-    isEmergency: false,
-    session,
-    owner: (name) => ({ license: async (...asked) => (await session()).owner(name).license(...asked) }),
-    close: async (options) => (await latest?.catch(() => undefined))?.close(options),
-  }
 }

@@ -1,6 +1,6 @@
 import type { IncomingMessage, Server, ServerResponse } from 'node:http'
 import { type AddressInfo, isIPv6 } from 'node:net'
-import { type ConnectorOptions, type Grant, type Session, TrancaError } from '@tranca/client'
+import { type Connector, type ConnectorOptions, type Grant, TrancaError } from '@tranca/client'
 import { badField, certificateFiles, createHttpServer, Exchange, type Explain, HttpError } from '@tranca/http'
 import { type Log, loggerOf } from '@tranca/http/log'
 import { expect } from '@tranca/messages'
@@ -10,7 +10,7 @@ import { trackConnections } from '@tranca/tool/internal/connections'
 import { explainError } from '../explain.ts'
 import { limits } from '../limits.ts'
 import { CheckOuts } from './check-outs.ts'
-import { type Cluster, openConnector, sessionsOf } from './cluster.ts'
+import { openConnector } from './cluster.ts'
 import { ClusterFacts } from './cluster-facts.ts'
 import type { GateConfig, GateUri } from './config.ts'
 import { addressList, declaresBody, endToEnd } from './headers.ts'
@@ -27,15 +27,9 @@ export interface GateOptions {
    * The options for connecting to the cluster. If they include `emergency`, the reverse proxy can also start and work
    * while the cluster is down.
    */
-  readonly cluster?: ConnectorOptions
+  readonly cluster: ConnectorOptions
   /** How long startup waits for a leader. Default: 10 s. */
   readonly startMs?: number
-  /**
-   * Opens a session. It is called for the first session, and again whenever a session is lost.
-   *
-   * @deprecated Use the option `cluster` instead.
-   */
-  readonly connect?: () => Promise<Session>
   readonly explain?: Explain
   /** The log for problems that no HTTP caller sees in a response. */
   readonly log: Log
@@ -64,7 +58,7 @@ export class Gate {
   readonly #inUse = new InUse()
   readonly #server: Server
   readonly #endConnections: () => void
-  readonly #cluster: Cluster
+  readonly #cluster: Connector
   readonly #facts: ClusterFacts
 
   constructor(options: GateOptions) {
@@ -82,7 +76,7 @@ export class Gate {
       .sort((a, b) => b.path.length - a.path.length)
       .map((uri) => ({ uri, target: new Target(uri, trusted) }))
     // Create the cluster client after every step that can throw, because the client starts connecting at once.
-    this.#cluster = clusterOf(options)
+    this.#cluster = openConnector(options.cluster, loggerOf(options.log))
     this.#facts = new ClusterFacts(this.#cluster, options.config.listen)
     this.#units = new Units(new CheckOuts(this.#cluster, this.#facts))
     this.#routes = targets.map(({ uri, target }) => ({
@@ -108,7 +102,7 @@ export class Gate {
       await this.#cluster.session({ deadlineMs: this.#options.startMs ?? limits.answerMs })
       await this.#facts.get(true)
     } catch (error) {
-      if (this.#options.cluster?.emergency === undefined || !isOutage(error)) throw error
+      if (this.#options.cluster.emergency === undefined || !isOutage(error)) throw error
       loggerOf(this.#options.log).warn(`the gate starts without the cluster: ${(error as Error).message}`)
     }
     await new Promise<void>((resolve, reject) => {
@@ -198,12 +192,6 @@ export class Gate {
       if (!exchange.isGone) exchange.fail(asRefusal(error))
     }
   }
-}
-
-function clusterOf({ cluster, connect, log }: GateOptions): Cluster {
-  if (cluster !== undefined) return openConnector(cluster, loggerOf(log))
-  if (connect !== undefined) return sessionsOf(connect)
-  throw new RangeError('cluster: none given, expected the options of a connector')
 }
 
 const isOutage = (error: unknown): boolean =>

@@ -25,8 +25,7 @@ export class Units {
   #timer: NodeJS.Timeout | undefined
   /**
    * The free numbers for owner names such as `request-1`. Numbers are reused, so that the cluster does not see a new
-   * user with each request. The smallest number is at the end and is used first, because members of an older version
-   * may still reserve a returned unit for that name.
+   * user with each request. The smallest number is at the end, and is used first.
    */
   readonly #freeNumbers: number[] = []
   #last = 0

@@ -95,7 +95,7 @@ export async function findLost(holder: Holder, holdings: readonly Holding[]): Pr
       )(error)
     })
     await forEachConcurrently([...part.entries()], async ([at, holding]) => {
-      const isLost = answer.lost?.includes(at)
+      const isLost = answer.lost!.includes(at)
       if (isConclusive(holding, isLost) ? isLost : !(await isHeld(holder, holding))) lost.push(from + at)
     })
   }
@@ -112,10 +112,9 @@ function onWire(holding: Holding) {
 /**
  * Returns true if `isLost`, the result of `session.get`, is enough to decide whether an entry is still held.
  * `session.get` compares neither fencing tokens nor permit counts, and does not find reserved numbers whose document
- * has been sent (`sequence.depart`). A member of an older version gives no result, so `isLost` is undefined.
+ * has been sent (`sequence.depart`).
  */
-function isConclusive(holding: Holding, isLost: boolean | undefined): boolean {
-  if (isLost === undefined) return false
+function isConclusive(holding: Holding, isLost: boolean): boolean {
   if (isLost) return holding.kind !== 'reservation'
   if (holding.kind === 'lock') return holding.token === undefined
   return holding.kind !== 'semaphore' || holding.permits === 1

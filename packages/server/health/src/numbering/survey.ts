@@ -142,8 +142,7 @@ class Survey {
     const kept = this.counters.rows.length
     let isWhole = true
     for await (const page of counters) {
-      // Filter the counters again on this side. A leader of an older release ignores the request's filter, and its
-      // healthy counters must not fill the limited list.
+      // The leader also lists counters that are close to a finding, and those must not fill the limited list.
       const wanted = page.sequences.filter((one) => hasFindings(one) || (one.mustFile && one.gaps > 0))
       isWhole =
         wanted.every((counter) => this.counters.add({ ...counter, namespace })) &&
@@ -160,15 +159,10 @@ class Survey {
 
   async #readReconciliations({ namespace, reconciliations }: Lists): Promise<boolean> {
     let isWhole = true
-    try {
-      for await (const page of reconciliations) {
-        for (const one of page.reconciliations)
-          isWhole = this.#addReconciliation({ ...one, namespace }) && isWhole
-        if (page.next !== undefined && this.#isLate) return false
-      }
-    } catch (error) {
-      // Ignore `unknownOperation`: a leader of an older release stores no comparisons with the ERP's documents.
-      if (!(error instanceof RefusedError && error.code === 'unknownOperation')) throw error
+    for await (const page of reconciliations) {
+      for (const one of page.reconciliations)
+        isWhole = this.#addReconciliation({ ...one, namespace }) && isWhole
+      if (page.next !== undefined && this.#isLate) return false
     }
     return isWhole
   }

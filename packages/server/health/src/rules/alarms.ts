@@ -48,10 +48,7 @@ export interface AlarmOutline {
    * Empty if no alarm would be sent.
    */
   readonly senders: readonly string[]
-  /**
-   * The names of the recipients of alarms, such as e-mail addresses. Recipients are missing here if their alarms are
-   * sent by release 0.5.0 or older, which does not report the names.
-   */
+  /** The names of the recipients of alarms, such as e-mail addresses. */
   readonly receivers: readonly string[]
 }
 

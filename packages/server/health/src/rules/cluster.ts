@@ -121,13 +121,9 @@ export function checkAddresses({ best, patients }: Facts): Finding[] {
     )
     if (missing.length === 0) return []
     const values = { name: status.name, names: missing.map(({ name }) => name).join(', ') }
-    // The member's configuration file omits some members. That is harmless in a release that reports `disabledUnits`,
-    // because such a release can serve HTTP and restore a backup without the full list.
-    return [
-      examination.disabledUnits === undefined
-        ? warn('configuredShort', values)
-        : ok('configuredPart', values),
-    ]
+    // The member's configuration file omits some members. That is harmless, because a member can serve HTTP and restore
+    // a backup without the full list.
+    return [ok('configuredPart', values)]
   })
   const findings = [
     ...alone.map(({ status: { name: node, node: self } }) => {

@@ -1,4 +1,3 @@
-import { readEnglish } from '@tranca/messages'
 import type { ReportCode } from '@tranca/node/texts'
 import type { Facts } from '../facts.ts'
 import { bad, type Finding, outage, warn } from '../finding.ts'
@@ -28,14 +27,6 @@ const STOPS_SERVICE: ReadonlySet<string> = new Set<ReportCode>([
   'noHardlock',
   'noHardlockOver',
 ])
-
-/**
- * Returns true if a dedicated health rule already detects the problem that this English sentence describes. It is meant
- * for older members, which send sentences without codes.
- */
-export function hasOwnRule(sentence: string): boolean {
-  return COVERED.has(readEnglish(sentence).code)
-}
 
 /**
  * Turns the problems that the members report about themselves into findings: the reasons why a member cannot work, and

@@ -6,8 +6,8 @@ type Database = NonNullable<ReturnType<typeof examinationsOf>[number]['databases
 type Numbers = Database['missing']
 
 /**
- * The placeholders for the client and the database server that checked an ERP's table of numbers. Below feature level
- * 7, the cluster does not store these names.
+ * The placeholders for the client and the database server that checked an ERP's table of numbers. They are shown if the
+ * cluster has not stored these names.
  */
 const UNNAMED = { client: '-', server: '-' }
 

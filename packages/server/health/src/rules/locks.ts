@@ -4,7 +4,7 @@ import { listOf } from '../verdict/names.ts'
 
 /**
  * Returns the stuck locks that the leader reported. Returns undefined if there is no leader, or if the leader did not
- * report them, as is always the case with an older release.
+ * report them.
  */
 export function stuckLocksIn(facts: Facts): Examination['stuckLocks'] {
   return examinationsOf(facts).find(({ name }) => name === facts.best.name)?.stuckLocks

@@ -164,8 +164,6 @@ export const en = {
     '{name} does not answer at {client} ({reason:said}), and has no data yet. If its machine has joined, look at its log. If not, run: tranca member invite {name:arg}',
   lagging:
     '{name} is behind. It still receives data from the others. If that takes long, check its disk and network.',
-  configuredShort:
-    "The configuration of {name} lacks {names}. With the version that it runs, HTTP and a restore can fail there. Upgrade it, or add them to 'members' in the file, as in: tranca member list",
   configuredPart:
     'The configuration of {name} does not name {names}. Nothing to do: the member learns the list from the cluster.',
   addressNotAnnounced:

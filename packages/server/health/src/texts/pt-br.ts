@@ -163,8 +163,6 @@ export const ptBr: Readonly<Record<keyof typeof en, string>> = {
   memberNotJoined:
     '{name} não responde em {client} ({reason:said}) e ainda não tem dados. Se a máquina dele já entrou no cluster, veja o log dele. Se não, execute: tranca member invite {name:arg}',
   lagging: '{name} está atrasado. Ele ainda recebe dados dos outros. Se demorar, veja o disco e a rede.',
-  configuredShort:
-    "Na configuração de {name} falta {names}. Com a versão que ele usa, o HTTP e uma restauração podem falhar ali. Atualize-o ou complete 'members' no arquivo, com os dados de: tranca member list",
   configuredPart:
     'A configuração de {name} não cita {names}. Nada a fazer: o membro recebe a lista do cluster.',
   addressNotAnnounced:

@@ -57,7 +57,6 @@ const en = {
     othersMayServe: 'the members that answer have no leader{since}, and the majority cannot be reached',
     election: 'the members are choosing a leader',
     leaderUnconfirmed: 'no leader has confirmed it',
-    olderLeader: 'the leader runs an older release, which does not report refused counters',
     accessInDoubt: 'some ERPs may not reach the cluster',
   },
 }
@@ -117,7 +116,6 @@ const ptBr: typeof en = {
     othersMayServe: 'os membros que respondem estão sem líder{since}, e a maioria está inacessível',
     election: 'os membros estão escolhendo um líder',
     leaderUnconfirmed: 'nenhum líder confirmou',
-    olderLeader: 'o líder roda uma versão anterior, que não informa os contadores recusados',
     accessInDoubt: 'alguns ERPs talvez não alcancem o cluster',
   },
 }

@@ -4,7 +4,6 @@ import { diagnose } from '../diagnose.ts'
 import type { Facts } from '../facts.ts'
 import type { Finding, FindingCode } from '../finding.ts'
 import type { ProbeResult } from '../probe/steps.ts'
-import { problemsOf } from '../problems/problem.ts'
 import { everybodyMayBeRefused, everybodyRefused, refusedProgramsIn } from '../rules/everybody-refused.ts'
 import { isUnreached } from '../rules/service.ts'
 import { isSurelyDown } from '../silence.ts'
@@ -58,11 +57,10 @@ export function verdictWith(facts: Facts | undefined, findings: readonly Finding
   if (facts === undefined) return judge([{ code: 'nobodyAnswers' }])
   if (!facts.isLed) return judge([withoutLeader(facts)])
   const { best, license, patients } = facts
-  const { health } = patients.find(({ status }) => status.node === best.node) ?? {}
   const service = best.service && { ...best.service, stops: stopsIn(facts) }
   const isUnexamined = patients.some(({ status, examination }) => status.hasUnservedClients && !examination)
   const evidence = [
-    ...evidenceFromLeader(service, health, license?.state),
+    ...evidenceFromLeader(service),
     ...evidenceFromRefusals(service, refusedProgramsIn(facts)),
     ...findings.flatMap((finding) => evidenceFromFinding(finding, facts)),
     ...(votesOf(best, true, new Set()).spare < 0 ? [{ code: 'leaderUnconfirmed' }] : []),
@@ -87,10 +85,7 @@ function withCaveat(verdict: ServiceVerdict, code: string): ServiceVerdict {
 export function verdictOfProbe({ failure, health, license }: ProbeResult): ClusterVerdict {
   if (failure !== undefined && failure.step !== 'license')
     return judge([{ code: 'probeFailed', isTotal: true }])
-  const evidence = [
-    ...evidenceFromLeader(health?.service, health, license),
-    ...evidenceFromRefusals(health?.service),
-  ]
+  const evidence = [...evidenceFromLeader(health?.service), ...evidenceFromRefusals(health?.service)]
   if (failure !== undefined && !evidence.some(({ service, isTotal }) => service === 'licenses' && isTotal))
     evidence.push({ service: 'licenses', code: 'probeFailed', isTotal: false })
   return judge(evidence, license !== 'unlicensed')
@@ -159,17 +154,10 @@ function withoutLeader({ best, nowMs, patients, silent }: Facts): Evidence {
   return { code: 'noLeader', isTotal: true, ...since }
 }
 
-function evidenceFromLeader(
-  service: NodeHealth['service'],
-  health: NodeHealth | undefined,
-  license?: string,
-): Evidence[] {
-  if (service !== undefined) return service.stops.map(({ cause, ...stop }) => ({ code: cause, ...stop }))
-  // The leader's status has no report on the services. If its health response has none either, the leader runs an older
-  // release. If the health response has one, the leader began to serve only after its status was read.
-  return health?.leader && !health.service
-    ? evidenceFromOlderLeader(health, license)
-    : [{ code: 'leaderUnconfirmed' }]
+function evidenceFromLeader(service: NodeHealth['service']): Evidence[] {
+  // A leader reports on the services only once it has begun to serve.
+  if (service === undefined) return [{ code: 'leaderUnconfirmed' }]
+  return service.stops.map(({ cause, ...stop }) => ({ code: cause, ...stop }))
 }
 
 /**
@@ -192,24 +180,6 @@ function evidenceFromRefusals(service: NodeHealth['service'], clients: readonly 
       ...(clients.length > 0 && { clients }),
     },
   ]
-}
-
-/**
- * Derives the evidence about stopped services from the health report of a leader of release 0.3.0 or older. Such a
- * leader does not report which requests for numbers it refuses.
- */
-function evidenceFromOlderLeader(health: NodeHealth, license: string | undefined): Evidence[] {
-  const evidence = problemsOf(health).flatMap(({ code, values }): Evidence[] => {
-    if (code === 'noHardlockOver') return [{ code: 'noHardlock', isTotal: true }]
-    if (code === 'noHardlock') return [{ service: 'licenses', code, isTotal: true }]
-    if (code !== 'countersHeld' && code !== 'unsettled') return []
-    const count = Number(values.held ?? values.count)
-    return [{ service: 'numbers', code: code === 'unsettled' ? code : 'sequenceHeld', isTotal: false, count }]
-  })
-  if (license === undefined) evidence.push({ service: 'licenses', code: 'leaderUnconfirmed' })
-  if (license === 'expired' || license === 'restricted')
-    evidence.push({ service: 'licenses', code: license, isTotal: true })
-  return [...evidence, { service: 'numbers', code: 'olderLeader' }]
 }
 
 /**

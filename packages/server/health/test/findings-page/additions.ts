@@ -517,7 +517,6 @@ export const cures = byHeading(
     'If the cluster runs without TLS, leave out the options `--ca`, `--cert` and `--key`. Otherwise check the address and its port.',
     'Isso vale se o cluster roda sem TLS. Caso contrário, confira o endereço e a porta.',
   ],
-  ['reason: olderLeader', '[Upgrade the members](upgrading.md).', '[Atualize os membros](atualizacao.md).'],
   [
     'reason: accessInDoubt',
     'Run `tranca doctor` for the cause, and `tranca probe` on an ERP server.',

@@ -83,7 +83,6 @@ export const reasons: Readonly<Record<keyof typeof texts.en.reasons, readonly Fi
   othersMayServe: ['othersMayServe'],
   election: [],
   leaderUnconfirmed: [],
-  olderLeader: [],
   diskFull: ['diskFull'],
   disksHang: ['disksHang'],
   notServed: ['notServed'],

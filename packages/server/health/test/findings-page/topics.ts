@@ -333,7 +333,6 @@ export const topics: readonly Topic[] = [
       configuredAlone: 'warn',
       configuredOther: 'warn',
       configuredStranger: 'warn',
-      configuredShort: 'warn',
       settingDiffers: 'warn',
       versionsDiffer: 'warn',
       unitDisabled: 'warn',

@@ -26,8 +26,6 @@ export type OpenRow = {
   | {
       readonly kind: 'held'
       readonly held: SettlementPlan['held'][number]
-      /** For programs of release 0.4.0: nothing proves a last number. */
-      readonly hasProof: false
     }
   | {
       readonly kind: 'planned'
@@ -43,8 +41,6 @@ export interface NamespaceSummary {
   readonly namespace: string
   /** Changes that need no list. */
   readonly steps: number
-  /** For programs of release 0.4.0. */
-  readonly proven: 0
   readonly lastNumbers: readonly LastNumber[]
   readonly open: number
   readonly names: readonly string[]

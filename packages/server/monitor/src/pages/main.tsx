@@ -20,7 +20,6 @@ import type { PageUpdate } from '../server/now.ts'
 import { type Texts, textsOf } from '../texts/index.ts'
 import { base, type Me, MonitorContext, server } from './context.ts'
 import { Frame } from './frame.tsx'
-import { leaveOldAddress } from './old-addresses.ts'
 import { mayOpen } from './page-scopes.ts'
 import { pages } from './pages.ts'
 import { SignIn } from './sign-in.tsx'
@@ -192,5 +191,4 @@ function Inside({
 
 showTheme(chosenTheme())
 followLinks(base)
-leaveOldAddress()
 render(<App />, document.getElementById('app')!)

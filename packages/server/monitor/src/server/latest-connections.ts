@@ -30,7 +30,6 @@ export async function latestConnections(
     counts.query += query
   }
   const total = counts.inUse + counts.waived + counts.query
-  if (grants === undefined) return undefined
   const oldest = grants.at(-1)?.grant ?? 0
   // Both were read at about the same time, not at once.
   const isWhole = total <= grants.length

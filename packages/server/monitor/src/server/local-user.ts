@@ -52,7 +52,7 @@ async function readCopy(admin: Admin, name: string): Promise<LocalUser | undefin
       person: { who: { name, role: 'monitor' }, mark: markOf(password), isProvisional: true },
     }
   } catch (error) {
-    // A member of an earlier release does not know this question.
+    // The member has gone away meanwhile, or refuses the question.
     if (error instanceof TrancaError) return undefined
     throw error
   }

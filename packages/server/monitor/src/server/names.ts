@@ -33,7 +33,7 @@ const textOf = (holders: readonly Holder[]): string =>
 export const holdersText = ({ holders }: Holding): string =>
   `${textOf(holders)} ${furtherHolders.get(holders) ?? ''}`
 
-/** A leader below feature level 5 names only the first holders. */
+/** A list names only the first holders of a lock or semaphore. This reads the others, for the search. */
 async function readFurtherHolders(admin: Admin, { kind, namespace, name, holders }: Holding): Promise<void> {
   const op = kind === 'lock' ? 'lock.get' : 'semaphore.get'
   const texts: string[] = []
@@ -44,7 +44,7 @@ async function readFurtherHolders(admin: Admin, { kind, namespace, name, holders
     if (!page) break
     texts.push(textOf(page.holders))
     from += page.holders.length
-    isEnd = page.holdersFrom === undefined || from >= (page.holderCount ?? 0)
+    isEnd = from >= (page.holderCount ?? 0)
   }
   furtherHolders.set(holders, texts.join(' '))
 }
@@ -168,7 +168,6 @@ export function counterRow(
   }
 }
 
-/** @param only a leader of an older version ignores it, so the caller must expect other counters too */
 export const allCounters = (
   admin: Admin,
   only?: RequestOf<'sequence.list'>['only'],
@@ -185,23 +184,10 @@ export const allCounters = (
     return rows
   })
 
-/** For a leader whose status does not count them. */
-export async function countCounters(admin: Admin): Promise<number> {
-  let count = 0
-  for (const namespace of await namespacesOf(admin)) {
-    count += (await collect(admin, { op: 'sequence.list', namespace }, 'sequences', { limit: 1 })).total
-  }
-  return count
-}
-
 export const allReconciliations = (admin: Admin): Promise<readonly Reconciliation[]> =>
   ofAll(admin, async (namespace) => {
     const { rows } = await collect(admin, { op: 'sequence.reconciliations', namespace }, 'reconciliations')
     return rows.map((one) => ({ ...one, namespace }))
-  }).catch((error: unknown) => {
-    // A leader of an older version keeps none.
-    if (error instanceof RefusedError && error.code === 'unknownOperation') return []
-    throw error
   })
 
 export function withReconciliations(

@@ -172,9 +172,7 @@ export class Watch {
     )[0]
     const leading = reports.find(({ role, term }) => role === 'leader' && term === best?.term)
     const hasNumbering = read.some(({ aged }) => aged?.value.numbering)
-    const counters = !hasNumbering
-      ? undefined
-      : (best?.counters ?? (await ifLed(readings.counterCount))?.value)
+    const counters = hasNumbering ? best?.counters : undefined
     const atMs = Date.now()
     const facts = factsOf(nodes.value, machines.value)
     const isSlow =

@@ -22,7 +22,7 @@ export const previewRoute: ExtraRoute = {
     const texts = wordings[visit.language]
     if (file !== undefined) {
       const key = await admin.request({ op: 'key.install', file, dryRun: true })
-      visit.send(200, { key, lines: previewLines(key.preview ?? 'older', texts) } satisfies PreviewAnswer)
+      visit.send(200, { key, lines: previewLines(key.preview!, texts) } satisfies PreviewAnswer)
       return
     }
     const preview = await admin.request({ op: 'license.preview', rules, share }).catch((error: unknown) => {

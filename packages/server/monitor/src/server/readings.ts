@@ -14,7 +14,6 @@ import {
   allGaps,
   allHoldings,
   allReconciliations,
-  countCounters,
   queuedLocks,
   withReconciliations,
 } from './names.ts'
@@ -49,12 +48,10 @@ export class Readings {
   readonly isTenant: boolean
   readonly licenses = new Reading((admin) => admin.request({ op: 'license.list' }))
   readonly grants = new Reading((admin) => allGrants(admin))
-  /** The last ones. Undefined: a leader of an older version begins with the first ones. */
+  /** One page of the latest grants, the newest first. */
   readonly latestGrants = new Reading(async (admin) => {
-    for await (const { grants } of pagesOf(admin, { op: 'license.grants', latest: true })) {
-      return grants.length < 2 || grants[0]!.grant > grants[1]!.grant ? grants : undefined
-    }
-    return undefined
+    for await (const { grants } of pagesOf(admin, { op: 'license.grants', latest: true })) return grants
+    return []
   })
   readonly sessions = new Reading((admin) => allSessions(admin))
   readonly denials = new Reading((admin) => allDenials(admin))
@@ -93,7 +90,6 @@ export class Readings {
       new Reading((admin) => sources[name](admin, Date.now()), { freshMs: factsFreshMs[name] ?? 5_000 }),
     ]),
   )
-  readonly counterCount = new Reading(countCounters, { freshMs: 5_000 })
   readonly history = new Reading(allHistory)
   /** All lines that are kept, unless many wait for their target. */
   readonly timeline = new Reading((admin) => readHistory(admin, 4_000))
@@ -263,7 +259,7 @@ export interface PartUsage {
   readonly covers: (one: Pick<Product, 'installation'>) => boolean
 }
 
-/** In these rows `denied` counts people, not attempts. A leader of an older version knows neither people nor parts. */
+/** In these rows `denied` counts people, not attempts. */
 async function usageOfPart(
   admin: Admin,
   query: { fromMs: number; toMs: number; by: UsageBy; part: UsagePart },
@@ -272,9 +268,8 @@ async function usageOfPart(
     rows,
     last: { installations },
   } = await collect(admin, { op: 'license.usage', ...query }, 'rows')
-  if (installations === undefined && query.part === 'homologation') return { rows: [], covers: () => false }
   return {
     rows: rows.map((row) => ({ ...row, denied: row.refusedUsers ?? row.denied })),
-    covers: ({ installation }) => installations?.includes(installation) ?? true,
+    covers: ({ installation }) => installations!.includes(installation),
   }
 }

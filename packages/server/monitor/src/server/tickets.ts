@@ -147,7 +147,7 @@ export class Tickets {
     return true
   }
 
-  /** A ticket names and reaches only holders of this namespace. Below feature level 8, only a living session knows it. */
+  /** A ticket names and reaches only holders of this namespace. If the stored refusal lacks it, only a living session knows it. */
   async #namespaceOf(admin: Admin, { namespace, session }: Denial): Promise<string | undefined> {
     return (
       namespace ??

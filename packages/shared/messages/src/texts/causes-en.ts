@@ -325,8 +325,6 @@ export const causesEn = {
   'cause.unknownWatch': 'The node does not know the watch. Start it again.',
   'cause.unknownMember': "There is no member '{id}'. See: tranca member list.",
   'cause.unknownMember.named': "There is no member '{id}'. The members are: {names}.",
-  'cause.levelTooLow.earlyKey':
-    'The key begins on {validFrom}, and members of an older version cannot keep it until then. The installed key stays. Install the new key on that day, or upgrade all members first.',
   'cause.levelTooLow':
     'Some members run an older version that cannot do this. Upgrade all of them first (feature level {needs}; the cluster is at {level}).',
   'cause.memberExists.gone':

@@ -323,8 +323,6 @@ export const causesPtBr: Readonly<Record<keyof typeof causesEn, string>> = {
   'cause.unknownWatch': 'O nó não conhece a observação. Comece-a de novo.',
   'cause.unknownMember': "Não existe o membro '{id}'. Veja: tranca member list.",
   'cause.unknownMember.named': "Não existe o membro '{id}'. Os membros são: {names}.",
-  'cause.levelTooLow.earlyKey':
-    'A chave começa em {validFrom}, e membros de uma versão anterior não conseguem guardá-la até lá. A chave instalada continua valendo. Instale a nova nesse dia, ou atualize antes todos os membros.',
   'cause.levelTooLow':
     'Alguns membros rodam uma versão anterior, que não sabe fazer isto. Atualize todos antes (nível {needs}; o cluster está no {level}).',
   'cause.memberExists.gone':

@@ -5,8 +5,8 @@ import type { TextValues, Wording } from './wording.ts'
 type Fields = Readonly<Record<string, unknown>>
 
 const HOLDERS_SHOWN = 3
-/** What a refusal has at most. */
-const HOLDERS_SENT_MAX = 20
+/** The most holders that a refusal of a license names. */
+export const LICENSE_HOLDERS_MAX = 20
 const PRODUCTS_SHOWN = 6
 
 /** Converts the detail of a refused license into the fields of its texts. */
@@ -64,7 +64,7 @@ function licenseHoldersText(holders: readonly Fields[], texts: Wording): string 
     }),
   )
   const more = holders.length - shown.length
-  if (holders.length >= HOLDERS_SENT_MAX)
+  if (holders.length >= LICENSE_HOLDERS_MAX)
     return texts.get('say.atLeastMore', { shown: shown.join(', '), more })
   return more > 0 ? `${shown.join(', ')} +${more}` : shown.join(', ')
 }

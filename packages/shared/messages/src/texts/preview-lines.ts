@@ -45,7 +45,7 @@ interface Preview {
 }
 
 /** Why there is no preview. */
-export type NoPreview = 'older' | 'unavailable'
+export type NoPreview = 'unavailable'
 
 export interface PreviewLine {
   readonly tone: 'ok' | 'info' | 'warn' | 'bad'
@@ -200,6 +200,5 @@ function find({ language }: Wording, code: string, values: TextValues = {}): str
 
 /** Why a request for a preview failed, if the change itself may still succeed. */
 export function whyNoPreview(code: string): NoPreview | undefined {
-  if (code === 'unknownOperation') return 'older'
   return ['busy', 'internal', 'deadline', 'outcomeUnknown'].includes(code) ? 'unavailable' : undefined
 }

@@ -4,7 +4,6 @@ import { catalog } from '@tranca/tool/sentences'
 export const previewTexts = catalog(
   {
     nobody: 'Nobody who holds a unit or waits now is shut out by this change ({checked} checked).',
-    older: 'No preview of who would be shut out: the leader runs an older version.',
     unavailable: 'No preview of who would be shut out: the leader is busy or did not answer.',
     incomplete:
       'The preview is incomplete, because it reached a limit of its work. More people may be shut out.',
@@ -65,7 +64,6 @@ export const previewTexts = catalog(
   },
   {
     nobody: 'Esta mudança não barra ninguém que usa ou espera uma unidade agora (verificados: {checked}).',
-    older: 'Sem prévia de quem seria barrado: o líder roda uma versão mais antiga.',
     unavailable: 'Sem prévia de quem seria barrado: o líder está ocupado ou não respondeu.',
     incomplete:
       'A prévia está incompleta, porque atingiu um limite de trabalho. Mais pessoas podem ser barradas.',

@@ -23,7 +23,7 @@ interface HolderLike {
 }
 
 const HOLDERS_SHOWN = 3
-/** What an answer has at most. Below feature level 5, it does not say how many there are. */
+/** What an answer has at most. Not every refusal says how many there are. */
 const HOLDERS_SENT_MAX = 32
 
 /**
@@ -87,7 +87,6 @@ export function variantOf(code: string, detail: Readonly<Record<string, unknown>
     return detail.namespace === '' ? 'denied.all' : 'denied.namespace'
   // No rule of the administrator: the contract's limit for one machine.
   if (code === 'overMax' && 'tried' in detail && detail.rule === undefined) return 'overMax.host'
-  if (code === 'levelTooLow' && detail.validFrom !== undefined) return 'levelTooLow.earlyKey'
   if (code === 'lastVoter' && detail.othersLack === 'hardlock') return 'lastVoter.hardlock'
   if ((code === 'backwards' || code === 'sequenceHeld') && 'committed' in detail) return `${code}.committed`
   if (code === 'removalRefused') return `${code}.${String(detail.obstacle)}`

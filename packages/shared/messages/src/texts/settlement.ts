@@ -25,7 +25,6 @@ const { say } = catalog(
     acceptDatabase: 'End the findings about database {database}.',
     open: 'Let new sequences, branches and periods begin.',
 
-    levelTooLow: 'This needs feature level 6. Upgrade all members first.',
     uncounted: 'The list may be incomplete, so it cannot show that a number is on no document.',
     cut: 'The list is cut off or changed: the query had {value} rows, and {count} have arrived.',
     totals: '{value}: line {count} looks like a row of totals. If it is one, remove it.',
@@ -81,8 +80,6 @@ const { say } = catalog(
     reported:
       '{counter}: the ERP has stored {value}, and the list does not have it under that company and branch. A spreadsheet may have cut their zeros, as in 101 for 0101. Otherwise the list is old, or the database went back too.',
     holes: '{counter}: some numbers up to {value} are on no document ({count}).',
-    undefinedAt6:
-      "{counter} is not in the backup. Below feature level 7, create it first with 'tranca sequence configure'.",
     unknownSequence: 'The list names the sequence {counter}, which this namespace does not have.',
     notRead:
       'These invoices have no counter: {document}. If Tranca numbers them, let the ERP ask for their next number, and repeat this: their counter is then offered. If it does not, repeat this without files.',
@@ -95,7 +92,6 @@ const { say } = catalog(
       "{counter}: invoices within {numbers} were issued offline. Send them, and repeat this with the authority's answers. Do not void their numbers.",
     conflict:
       '{counter}: the list has both a document and a voiding for {numbers}. Ask the tax authority which one is valid, and remove the other from the list.',
-    needsLevel: '{counter}: to make {numbers} a gap needs feature level 7.',
 
     mayHaveLost:
       '{counter} was not compared, and may have lost documents too when the database went back. Only a list with this sequence shows that.',
@@ -115,8 +111,6 @@ const { say } = catalog(
     notCompared: '{counter}: the list has none of its documents, so they were not compared.',
     tooNew: '{counter}: not compared, because they are open or too new for the list: {count}.',
     expected: '{counter} continues after {value} when the ERP first asks for a number.',
-    exportLost:
-      "{counter}: no document is known for {numbers}. Below feature level 7, these gaps keep the kind 'lost', and are exported only on request.",
 
     absent:
       'Have you looked these numbers up in the ERP and at the tax authority, and found no document, not even a canceled one?',
@@ -178,7 +172,6 @@ const { say } = catalog(
     acceptDatabase: 'Encerrar os avisos sobre o banco {database}.',
     open: 'Permitir que comecem novas sequências, filiais e períodos.',
 
-    levelTooLow: 'Isto exige o nível de recursos 6. Atualize antes todos os membros.',
     uncounted: 'A lista pode estar incompleta, por isso não mostra que um número ficou sem documento.',
     cut: 'A lista foi cortada ou alterada: a consulta teve {value} linhas, e chegaram {count}.',
     totals: '{value}: a linha {count} parece uma linha de totais. Se for, remova-a.',
@@ -234,8 +227,6 @@ const { say } = catalog(
     reported:
       '{counter}: o ERP gravou {value}, que a lista não tem nessa empresa e filial. Uma planilha pode ter cortado os zeros delas, como em 101 no lugar de 0101. Se não, a lista é antiga, ou o banco também voltou no tempo.',
     holes: '{counter}: alguns números até {value} não estão em nenhum documento ({count}).',
-    undefinedAt6:
-      "{counter} não consta no backup. Abaixo do nível de recursos 7, crie-a antes com 'tranca sequence configure'.",
     unknownSequence: 'A lista cita a sequência {counter}, que este namespace não tem.',
     notRead:
       'Estas notas estão sem contador: {document}. Se o Tranca as numera, deixe o ERP pedir o próximo número delas e repita isto: o contador então aparece. Se não, repita isto sem arquivos.',
@@ -248,7 +239,6 @@ const { say } = catalog(
       '{counter}: há notas emitidas em contingência na faixa {numbers}. Transmita-as e repita isto com as respostas da Sefaz. Não inutilize esses números.',
     conflict:
       '{counter}: a lista tem um documento e também uma inutilização para {numbers}. Consulte na Sefaz qual dos dois vale e tire o outro da lista.',
-    needsLevel: '{counter}: transformar {numbers} em lacuna exige o nível de recursos 7.',
 
     mayHaveLost:
       '{counter} não foi comparada e também pode ter perdido documentos quando o banco voltou no tempo. Só uma lista com esta sequência mostra isso.',
@@ -268,8 +258,6 @@ const { say } = catalog(
     notCompared: '{counter}: a lista não tem nenhum documento dele, por isso não houve comparação.',
     tooNew: '{counter}: não comparados, por estarem em aberto ou serem mais novos que a lista: {count}.',
     expected: '{counter} continua depois de {value} quando o ERP pedir o primeiro número.',
-    exportLost:
-      "{counter}: não se conhece documento com {numbers}. Abaixo do nível de recursos 7, essas lacunas mantêm o tipo 'lost' e só são exportadas a pedido.",
 
     absent: 'Você procurou estes números no ERP e na Sefaz, e não achou nenhum documento, nem cancelado?',
     complete: 'A lista foi gerada agora, de todos os bancos do ERP, e com os documentos cancelados?',

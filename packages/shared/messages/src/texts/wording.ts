@@ -12,7 +12,6 @@ import { causesEn } from './causes-en.ts'
 import { causesPtBr } from './causes-pt-br.ts'
 import { expectations } from './expectations.ts'
 import { historyEn, historyPtBr } from './history.ts'
-import { templates } from './legacy.ts'
 
 /** What the command line, the gateway and the monitor all say. */
 export const sharedTexts = {
@@ -65,17 +64,19 @@ export class Wording<Key extends string = SharedKey> {
     return this.language === 'en' ? data.text : this.phrase(sentenceOf(data, this.#catalogs))
   }
 
-  /** A sentence that was made where no language is known. Finished English that no frozen pattern fits stays as it is. */
+  /** A sentence that was made where no language is known. Finished English that no catalog has stays as it is. */
   phrase(text: Sentence | string): string {
     if (this.language === 'en') return String(text)
     if (text instanceof Sentence) return text.in(this.language, (english) => this.phrase(english))
-    const say = (code: string, values = {}) => new Sentence(code, values, () => '', FROZEN)
-    this.#read ??= readerOf({ texts: templates, say }, ...this.#foreign)
+    this.#read ??= readerOf(...this.#catalogs.map(recognizable), ...this.#foreign)
     const found = this.#read(text)
-    if (found?.prefix === FROZEN) return this.problem({ code: found.code, values: found.values, text })
     if (found !== undefined) return this.phrase(found)
     return text.includes('\n') ? text.replace(/.+/g, (line) => this.phrase(line)) : text
   }
 }
 
-const FROZEN = 'frozen'
+/** Returns the catalog without the texts that are only a placeholder, because every sentence would match those. */
+function recognizable(catalog: AnyCatalog): AnyCatalog {
+  const texts = Object.entries(catalog.texts).filter(([, text]) => !/^\{[^{}]*\}$/.test(text))
+  return { ...catalog, texts: Object.fromEntries(texts) }
+}

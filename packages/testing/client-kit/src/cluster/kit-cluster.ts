@@ -251,10 +251,10 @@ export class KitCluster {
   #tell(event: LedgerEvent): void {
     this.watches.publish(event)
     if (this.dropsEvents) return
-    const { kind, session, name, owner, value = '', token = 0, reason = '' } = event
+    const { kind, session, name, owner, value = '', token = 0, reason = '', grant } = event
     for (const line of session === 0 ? [] : this.#linesOf(session)) {
       if (kind === 'holding.taken') line.event({ event: 'taken', session, kind: value, name, owner, reason })
-      if (kind === 'license.revoked') line.event({ event: 'revoked', session, owner, token, reason })
+      if (kind === 'license.revoked') line.event({ event: 'revoked', session, owner, token, reason, grant })
     }
   }
 

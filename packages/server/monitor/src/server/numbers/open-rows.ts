@@ -118,7 +118,6 @@ function heldRows({ namespace, held }: SettlementPlan): OpenRow[] {
       scope: one.scope,
       month: '',
       held: one,
-      hasProof: false,
     }
   })
 }

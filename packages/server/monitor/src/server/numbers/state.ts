@@ -50,7 +50,6 @@ export async function readNumbers(admin: Admin, isTenant: boolean): Promise<Numb
     namespaces.push({
       namespace,
       steps: steps.length,
-      proven: 0,
       lastNumbers: lastNumbersOf(plan),
       open: open.length,
       names: facts.names.slice(0, NAMES_MAX),
