@@ -15,6 +15,7 @@ import {
 import { LeaderSearch } from './leader-search.ts'
 import { delayMaxMs } from './limits.ts'
 import { hintOf, type LeaderHint, type Link, type NodeAnswer } from './link.ts'
+import { refusalOfOldMember } from './old-member.ts'
 import {
   type AnyOperation,
   type AnyRequest,
@@ -221,7 +222,7 @@ export class Admin {
     const { outstandingMax } = this.#settings.limits
     const op = operation?.name ?? request.op
     if (this.#closed !== undefined) return Promise.reject(this.#closed)
-    const trouble = checkCallOptions(op, options)
+    const trouble = checkCallOptions(op, options) ?? refusalOfOldMember(this.#search.leader, op)
     if (trouble !== undefined) return Promise.reject(trouble)
     if (signal?.aborted) return Promise.reject(new AbortedError(op, signal.reason))
     if (this.#outstanding.size >= outstandingMax)
@@ -234,7 +235,7 @@ export class Admin {
     })
   }
 
-  /** Sends a request to one node, which need not be the leader. */
+  /** Sends a request to one node, which need not be the leader, and may be of any release. */
   ask<N extends 'status' | 'health' | 'node.examine' | 'node.certificates' | 'node.alarms' | 'node.password'>(
     address: string,
     op: N | RequestOf<N>,
@@ -303,7 +304,8 @@ export class Admin {
    */
   watch(options: WatchOptions): Watch {
     if (this.#closed !== undefined) throw this.#closed
-    const trouble = checkCallOptions('watch.start', options)
+    const trouble =
+      checkCallOptions('watch.start', options) ?? refusalOfOldMember(this.#search.leader, 'watch.start')
     if (trouble !== undefined) throw trouble
     checkEncodable(watchRequest(options, options.fromRevision))
     return new Watch(this.#host, options)
@@ -374,7 +376,7 @@ export class Admin {
 
   /**
    * Fails all pending requests and watches with the refusal. The search for a leader continues, because the certificate
-   * files may be replaced with valid ones.
+   * files may be replaced with valid ones, and the members may be upgraded.
    */
   #failAll(refusal: RefusedError): void {
     for (const pending of [...this.#outstanding.values()]) this.#onGiveUp(pending, refusal)
@@ -400,6 +402,8 @@ export class Admin {
   }
 
   #onLeader(link: Link): void {
+    const refusal = refusalOfOldMember(link, 'hello')
+    if (refusal !== undefined) return this.#failAll(refusal)
     this.#link = link
     for (const mark of this.#marks) link.showMark(mark)
     const waiting = [...this.#outstanding.values()]

@@ -66,7 +66,12 @@ export interface ErrorDetails extends Record<NoUnitCode, NoUnit> {
   notHolder: { readonly name?: string; readonly holders?: readonly Holder[]; readonly reason?: string }
   codeHeld: { readonly code: string; readonly holder: Holder }
   codesExceeded: { readonly max: number }
-  levelTooLow: { readonly needs?: number; readonly level?: number }
+  levelTooLow: {
+    readonly needs?: number
+    readonly level?: number
+    readonly address?: string
+    readonly version?: string
+  }
   invalid: WrongField
   malformed: WrongField
   sessionLost: { readonly reason: LossReason; readonly addresses?: AddressReports }

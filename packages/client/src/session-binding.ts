@@ -6,6 +6,7 @@ import { IdleResume } from './idle-resume.ts'
 import { LeaderSearch } from './leader-search.ts'
 import { hintOf, type Link, type NodeAnswer } from './link.ts'
 import { LostSessionCloser } from './lost-session-closer.ts'
+import { refusalOfOldMember } from './old-member.ts'
 import { type AnyOperation, type AnyRequest, operationNamed, type ResultOf } from './operations.ts'
 import type { SessionSettings } from './options.ts'
 import { RequestTable } from './request-table.ts'
@@ -76,10 +77,7 @@ export class SessionBinding {
     )
     this.search = new LeaderSearch(
       {
-        onLeader: (link) =>
-          this.requests.size > 0
-            ? this.#bind(link)
-            : this.#idleResume.begin(link, this.deadline?.remainingMs ?? 0),
+        onLeader: (link) => this.#onLeader(link),
         onLeaderGone: (error) => this.#unbind(error),
         onAnswer: (link, answer) => this.#onAnswer(link, answer),
         onEvent: (event) => this.#onEvent(event),
@@ -117,6 +115,19 @@ export class SessionBinding {
       if (this.status === 'opening' && this.#binding === undefined) resolve()
       else this.requests.add({ op: 'session.close' }, { resolve: () => resolve(this.finish(error)), reject })
     })
+  }
+
+  #onLeader(link: Link): void {
+    const refusal = refusalOfOldMember(link, this.session === 0 ? 'session.open' : 'session.resume')
+    if (refusal !== undefined) this.#endRefused(refusal)
+    else if (this.requests.size > 0) this.#bind(link)
+    else this.#idleResume.begin(link, this.deadline?.remainingMs ?? 0)
+  }
+
+  /** Ends the session after a final refusal to open or to resume it. */
+  #endRefused(error: RefusedError): void {
+    if (this.session === 0) this.finish(error)
+    else this.#lose('expired', `the session could not be resumed: ${error.code}`, error)
   }
 
   #bind(link: Link): void {
@@ -300,9 +311,7 @@ export class SessionBinding {
         return
       default: {
         const name = this.session === 0 ? 'session.open' : 'session.resume'
-        const error = new RefusedError(name, cause, detail)
-        if (this.session === 0) this.finish(error)
-        else this.#lose('expired', `the session could not be resumed: ${cause}`, error)
+        this.#endRefused(new RefusedError(name, cause, detail))
       }
     }
   }

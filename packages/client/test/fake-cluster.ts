@@ -114,6 +114,8 @@ export class FakeCluster {
    */
   virtualAddress: string | undefined
   readonly features: string[] = []
+  /** The version that the members name in their greeting. */
+  software = '0.6.0'
   pings = 0
   #term = 1
   #watch = 0
@@ -365,6 +367,7 @@ export class FakeCluster {
     const welcome = {
       version: 1,
       features: this.features,
+      software: this.software,
       cluster: node.clusterId,
       node: node.id,
       name: `n${node.id}`,

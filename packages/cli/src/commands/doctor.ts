@@ -52,11 +52,11 @@ export function addDoctor(kit: Kit, program: Command): void {
 }
 
 /** All that is known of the cluster. */
-export async function examine(context: Context): Promise<Facts> {
+export async function examine(context: Context, collect = collectFacts): Promise<Facts> {
   return context.withAdmin(async (admin) => {
     const reports = await admin.statusOfAll()
     sayIfLimited(context, reports)
-    const facts = await collectFacts(admin, reports, context.io.now())
+    const facts = await collect(admin, reports, context.io.now())
     if (facts !== undefined) return facts
     throw context.nobodyAnswered(reports)
   })

@@ -1,4 +1,4 @@
-import { checkUpgrade, diagnose } from '@tranca/health'
+import { checkUpgrade, collectUpgradeFacts, diagnose } from '@tranca/health'
 import type { Command } from 'commander'
 import { group, type Kit, leaf } from '../command-kit.ts'
 import { Exit } from '../errors.ts'
@@ -24,7 +24,7 @@ export function addUpgrade(kit: Kit, program: Command): void {
     },
     async (context) => {
       const { featureLevel } = await import('@tranca/client')
-      const facts = await examine(context)
+      const facts = await examine(context, collectUpgradeFacts)
       // How the ERP uses licenses and numbers, or that it has no key yet, is no reason against an upgrade.
       const relevant = diagnose(facts).filter(
         ({ code, topic }) => topic === 'cluster' || (topic === 'license' && code !== 'licenseMissing'),

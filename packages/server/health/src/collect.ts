@@ -1,4 +1,4 @@
-import { type Admin, type NodeReport, TrancaError } from '@tranca/client'
+import { type Admin, isTrancaError, type NodeReport, TrancaError } from '@tranca/client'
 import { type Facts, factsOf, type MemberFacts } from './facts.ts'
 import type { Reader } from './numbering/lists.ts'
 import {
@@ -26,13 +26,35 @@ interface Limits {
  */
 const THOROUGH: Limits = { examineMs: 6_000, requestMs: 2_000 }
 
-/** Reads from the cluster all the facts that the health rules evaluate. Returns undefined if no member answered. */
+/**
+ * Reads from the cluster all the facts that the health rules evaluate. Returns undefined if no member answered.
+ *
+ * @throws RefusedError `levelTooLow` if the leader is too old for this program
+ */
 export async function collectFacts(
   admin: Admin,
   reports: readonly NodeReport[],
   nowMs: number,
 ): Promise<Facts | undefined> {
   return joinFacts(reports, await readDetails(admin, reports, nowMs, THOROUGH), nowMs)
+}
+
+/**
+ * Reads the facts for the check before an upgrade. A leader that is too old for this program is asked nothing about the
+ * ledger, so the facts then have only what each member reports about itself.
+ */
+export async function collectUpgradeFacts(
+  admin: Admin,
+  reports: readonly NodeReport[],
+  nowMs: number,
+): Promise<Facts | undefined> {
+  try {
+    return await collectFacts(admin, reports, nowMs)
+  } catch (error) {
+    if (!isTrancaError(error, 'levelTooLow')) throw error
+    const members = await examineMembers(admin, reports, { deadlineMs: THOROUGH.examineMs })
+    return joinFacts(reports, { members, answers: new Map() }, nowMs)
+  }
 }
 
 export async function readDetails(
@@ -90,7 +112,7 @@ async function answerOf<T>(asked: Promise<T>): Promise<T | undefined> {
   try {
     return await asked
   } catch (error) {
-    if (error instanceof TrancaError) return undefined
+    if (error instanceof TrancaError && error.code !== 'levelTooLow') return undefined
     throw error
   }
 }

@@ -1,5 +1,5 @@
 export { byCause, type Cause } from './causes.ts'
-export { collectFacts, examineMembers } from './collect.ts'
+export { collectFacts, collectUpgradeFacts, examineMembers } from './collect.ts'
 export { diagnose, type Topic, type TopicFinding } from './diagnose.ts'
 export { type Facts, factsOf, type MemberFacts, type Numbering } from './facts.ts'
 export type { Finding, FindingCode, Severity } from './finding.ts'

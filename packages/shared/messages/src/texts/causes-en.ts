@@ -325,6 +325,8 @@ export const causesEn = {
   'cause.unknownWatch': 'The node does not know the watch. Start it again.',
   'cause.unknownMember': "There is no member '{id}'. See: tranca member list.",
   'cause.unknownMember.named': "There is no member '{id}'. The members are: {names}.",
+  'cause.levelTooLow.member':
+    'The member at {address} runs version {version}, and this program needs 0.6.0 or newer. Upgrade the members first. An administrator begins with: tranca upgrade check',
   'cause.levelTooLow':
     'Some members run an older version that cannot do this. Upgrade all of them first (feature level {needs}; the cluster is at {level}).',
   'cause.memberExists.gone':

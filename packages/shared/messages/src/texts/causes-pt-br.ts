@@ -323,6 +323,8 @@ export const causesPtBr: Readonly<Record<keyof typeof causesEn, string>> = {
   'cause.unknownWatch': 'O nó não conhece a observação. Comece-a de novo.',
   'cause.unknownMember': "Não existe o membro '{id}'. Veja: tranca member list.",
   'cause.unknownMember.named': "Não existe o membro '{id}'. Os membros são: {names}.",
+  'cause.levelTooLow.member':
+    'O membro em {address} roda a versão {version}, e este programa precisa da 0.6.0 ou mais nova. Atualize antes os membros. O administrador começa com: tranca upgrade check',
   'cause.levelTooLow':
     'Alguns membros rodam uma versão anterior, que não sabe fazer isto. Atualize todos antes (nível {needs}; o cluster está no {level}).',
   'cause.memberExists.gone':

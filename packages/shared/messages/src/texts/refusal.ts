@@ -87,6 +87,7 @@ export function variantOf(code: string, detail: Readonly<Record<string, unknown>
     return detail.namespace === '' ? 'denied.all' : 'denied.namespace'
   // No rule of the administrator: the contract's limit for one machine.
   if (code === 'overMax' && 'tried' in detail && detail.rule === undefined) return 'overMax.host'
+  if (code === 'levelTooLow' && 'version' in detail) return 'levelTooLow.member'
   if (code === 'lastVoter' && detail.othersLack === 'hardlock') return 'lastVoter.hardlock'
   if ((code === 'backwards' || code === 'sequenceHeld') && 'committed' in detail) return `${code}.committed`
   if (code === 'removalRefused') return `${code}.${String(detail.obstacle)}`
