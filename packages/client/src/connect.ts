@@ -1,7 +1,5 @@
 import { Admin, type AdminOptions } from './admin.ts'
 import type { CallOptions } from './caller.ts'
-import { type EmergencyOptions, emergencyAfterMs } from './emergency/emergency.ts'
-import { EmergencyAwareSession } from './emergency/emergency-aware-session.ts'
 import { isRoleTooLow } from './needing.ts'
 import type { SessionOptions } from './options.ts'
 import { Session } from './session.ts'
@@ -13,27 +11,16 @@ import { Session } from './session.ts'
  * @throws DeadlineError after `deadlineMs` (default 30 s), with the last status or error of each node address
  * @throws AbortedError, RefusedError
  */
-export async function connect(options: SessionOptions & CallOptions): Promise<Session>
-/**
- * Opens a session with emergency mode, which lets the program continue while the cluster is unreachable: see
- * {@link EmergencyAwareSession}.
- */
-export async function connect(
-  options: SessionOptions & CallOptions & { readonly emergency: EmergencyOptions },
-): Promise<EmergencyAwareSession>
-export async function connect(
-  options: SessionOptions & CallOptions & { readonly emergency?: EmergencyOptions },
-): Promise<Session | EmergencyAwareSession> {
-  const { emergency, signal, deadlineMs } = options
-  if (emergency === undefined) {
-    const session = new Session(options)
-    return whenReady(session, session.opened({ signal, deadlineMs: deadlineMs ?? 30_000 }))
+export async function connect(options: SessionOptions & CallOptions): Promise<Session> {
+  // A single session has no emergency mode. Ignoring the option would show only in the next outage.
+  if ('emergency' in options && options.emergency !== undefined) {
+    throw new RangeError(
+      'emergency: given to connect, expected new Connector({ emergency }), with emergency.database for numbers and locks',
+    )
   }
-  const emergencyAware = new EmergencyAwareSession(options, emergency)
-  // Emergency mode starts only after the cluster has been unreachable for some time, so add that time to the default
-  // deadline.
-  const waitMs = deadlineMs ?? emergencyAfterMs(options, emergency) + 30_000
-  return whenReady(emergencyAware, emergencyAware.ready({ signal, deadlineMs: waitMs }))
+  const { signal, deadlineMs = 30_000 } = options
+  const session = new Session(options)
+  return whenReady(session, session.opened({ signal, deadlineMs }))
 }
 
 /**
@@ -60,10 +47,7 @@ export async function withSession<T>(
   }
 }
 
-async function whenReady<S extends Session | EmergencyAwareSession>(
-  session: S,
-  ready: Promise<unknown>,
-): Promise<S> {
+async function whenReady(session: Session, ready: Promise<unknown>): Promise<Session> {
   try {
     await ready
     return session

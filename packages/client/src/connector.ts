@@ -15,7 +15,7 @@ import {
 } from './emergency/emergency.ts'
 import { EmergencyOwner } from './emergency/emergency-owner.ts'
 import { type SessionLostError, TrancaError } from './errors.ts'
-import type { Grant, Wanted } from './license.ts'
+import type { Wanted } from './license.ts'
 import { delayMaxMs } from './limits.ts'
 import { LockLease, type LockLeaseOptions } from './lock-lease.ts'
 import type { OperationName, RequestOf, ResultOf } from './operations.ts'
@@ -46,17 +46,10 @@ export interface ConnectorOptions extends SessionOptions {
    * Enables emergency mode. With the vendor's emergency key for the current day, the program still gets licenses and
    * document numbers while the cluster is unreachable. Other calls then fail with `emergencyOnly`.
    */
-  readonly emergency?: Omit<EmergencyOptions, 'fallback'> | undefined
+  readonly emergency?: EmergencyOptions | undefined
 }
 
-export interface ConnectorEvents
-  extends Omit<EmergencyEvents, 'notRegranted'>,
-    Pick<SessionEvents, 'unreturned'> {
-  /**
-   * Emitted when the cluster is reachable again and refuses to take over a license that was granted in emergency mode.
-   * The `signal` of that grant has fired.
-   */
-  notRegranted: [grant: Grant, error: Error]
+export interface ConnectorEvents extends EmergencyEvents, Pick<SessionEvents, 'unreturned'> {
   /** Emitted when a session has opened: the first session, or a new session after a loss. */
   connected: [session: Session]
   /**
@@ -88,12 +81,8 @@ export class Connector extends EventEmitter<ConnectorEvents> {
   constructor(options: ConnectorOptions) {
     super()
     const { emergency } = options
-    // A connector does not accept an application-defined emergency fallback. The locks of a fallback have no fencing
-    // token, and its numbers are not `Reservation` objects.
-    if ((emergency as EmergencyOptions | undefined)?.fallback !== undefined)
-      throw new RangeError(
-        'emergency.fallback: given, expected emergency.database, or a fallback for connect',
-      )
+    if (emergency !== undefined && 'fallback' in emergency && emergency.fallback !== undefined)
+      throw new RangeError('emergency.fallback: given, expected emergency.database: { pool, sequences }')
     const { namespace, clock, random, limits } = resolveSessionOptions(options)
     const defaultMs = Math.min(delayMaxMs, 30_000 + (emergency ? emergencyAfterMs(options, emergency) : 0))
     const patienceMs = within('patienceMs', options.patienceMs ?? defaultMs, 0, delayMaxMs)
@@ -113,7 +102,6 @@ export class Connector extends EventEmitter<ConnectorEvents> {
         events: this,
         onSession,
         onBegan: () => this.#caller.endWaits(),
-        onNotRegranted: ({ view }, error) => this.emit('notRegranted', view!, error),
         wait: async (what, over, signal, waitedMs) => {
           const session = await this.#caller.withSession(what, { signal }, (one) => one.opened(), waitedMs)
           await session.within(over, what, { deadlineMs: defaultMs })

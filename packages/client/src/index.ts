@@ -44,20 +44,10 @@ export type {
 export type { Settlement } from './database/settle.ts'
 export type { Query } from './database/sql.ts'
 export { drawInTypeOrm, drawManyInTypeOrm, type TypeOrmHandle } from './database/typeorm.ts'
-export type * from './deprecated.ts'
 export type * from './doubles.ts'
 export type { EmergencyEvents, EmergencyOptions } from './emergency/emergency.ts'
-export type { EmergencyAwareGrant } from './emergency/emergency-aware-grant.ts'
-export type {
-  EmergencyAwareDraw,
-  EmergencyAwareLock,
-  EmergencyAwareOwner,
-} from './emergency/emergency-aware-owner.ts'
-export type { EmergencyAwareSession } from './emergency/emergency-aware-session.ts'
 export type { EmergencyDatabaseOptions } from './emergency/emergency-database.ts'
 export { findEmergency } from './emergency/emergency-file.ts'
-export type { Fallback } from './emergency/fallback.ts'
-export type { EmergencyAwareNumber } from './emergency/fallback-numbers.ts'
 export { type EmergencyNumber, Journal, markSettled, unsettledJournals } from './emergency/journal.ts'
 export { Memory } from './emergency/memory.ts'
 export { EmergencyMode } from './emergency/mode.ts'

@@ -218,11 +218,6 @@ export class Owner {
     )
   }
 
-  /** @deprecated Use {@link lease}. */
-  licensePool(...given: Parameters<Owner['lease']>): Promise<Lease> {
-    return this.lease(...given)
-  }
-
   /**
    * Borrows a license unit for offline use, with a signed token as proof. The unit stays in use until the borrowing
    * expires, even if this owner or its session ends. For an early return, see `Borrowed.return`. If this call fails,

@@ -14,44 +14,41 @@ const day = '2026-03-01'
 const key = { format: 1, kind: 'emergency', serial: 2, installationId: 'example-1', number: 1 } as const
 const text = formatKeyFile(signKey({ ...key, day, utcOffsetMinutes: 0 }, vendor.privateKeyPem))
 
-await t.test('the numbers of other machines are settled by a program that gave none', async (t) => {
-  const kit = fakeCluster()
-  for (const node of kit.cluster.nodes) node.isUp = false
-  const nothing = async (): Promise<void> => undefined
-  let ends = 0
-  const program = await kit.world.until(
-    connect({
-      ...kit.reach,
-      namespace: 'test',
-      emergency: {
-        vendorPublicKey: vendor.publicKeyPem,
-        file: join(t.testdir({ 'today.json': text }), 'today.json'),
-        afterMs: 30_000,
-        wallMs: () => Date.parse(`${day}T12:00:00Z`),
-        fallback: {
-          lock: nothing,
-          unlock: nothing,
-          number: async () => '1',
-          end: async () => {
-            if (++ends === 1) throw new Error('the database is away, too')
-            return []
-          },
-        },
-      },
-    }),
-  )
-  t.equal(program.status, 'emergency')
-  const ended: string[] = []
-  program.on('emergencyEnded', (reason) => ended.push(reason))
-  for (const node of kit.cluster.nodes) node.isUp = true
-  await kit.world.untilTrue(() => program.status === 'cluster')
-  t.equal(ends, 2, 'and again, if it could not be done')
-  t.same(ended, ['cluster'])
-  const session = program.session!
-  void program.close()
-  await kit.world.until(program.close())
-  t.equal(session.status, 'ended', 'a second call waits for the first one')
-})
+await t.test(
+  'the option emergency of a single session, and a fallback, name what replaces them',
+  async (t) => {
+    const options = { ...fakeCluster().reach, namespace: 'test' }
+    const emergency = { vendorPublicKey: vendor.publicKeyPem, fallback: {} }
+    const withEmergency = { ...options, emergency }
+    await t.rejects(connect(withEmergency), { name: 'RangeError', message: /expected new Connector\(/ })
+    t.throws(() => new Connector(withEmergency), {
+      name: 'RangeError',
+      message: /expected emergency\.database/,
+    })
+    const { world, reach } = fakeCluster()
+    const unset = { ...reach, namespace: 'test', emergency: undefined }
+    const session = await world.until(connect(unset))
+    t.equal(session.status, 'live', 'an option that is undefined is not given')
+    await world.until(session.close())
+  },
+)
+
+await t.test(
+  'an emergency ends when the cluster is back, and a second close waits for the first',
+  async (t) => {
+    const { world, cluster, tranca } = lateEmergency(t.testdir({ 'today.json': text }))
+    await world.untilTrue(() => tranca.isEmergency, 61_000)
+    const ended: string[] = []
+    tranca.on('emergencyEnded', (reason) => ended.push(reason))
+    for (const node of cluster.nodes) node.isUp = true
+    await world.untilTrue(() => ended.length > 0)
+    t.strictSame([ended, tranca.isEmergency], [['cluster'], false])
+    const session = await tranca.session()
+    void tranca.close()
+    await world.until(tranca.close())
+    t.equal(session.status, 'ended')
+  },
+)
 
 await t.test('the emergency does not begin while other programs may hold locks of the cluster', async (t) => {
   const kit = fakeCluster()
@@ -59,13 +56,12 @@ await t.test('the emergency does not begin while other programs may hold locks o
   const file = join(t.testdir({ 'today.json': text }), 'today.json')
   const wallMs = () => Date.parse(`${day}T12:00:00Z`)
   const emergency = { vendorPublicKey: vendor.publicKeyPem, file, wallMs }
-  const program = await kit.world.until(
-    connect({ ...kit.reach, namespace: 'test', ttlMs: 120_000, emergency }),
-  )
-  t.equal(program.status, 'emergency')
+  const program = new Connector({ ...kit.reach, namespace: 'test', ttlMs: 120_000, emergency })
+  await kit.world.untilTrue(() => program.isEmergency, 121_000)
   t.ok(kit.world.now() >= 120_000, `after ${kit.world.now()} ms`)
-  const hasty = connect({ ...kit.reach, namespace: 'test', emergency: { ...emergency, afterMs: 29_999 } })
-  await t.rejects(hasty, {
+  const hasty = () =>
+    new Connector({ ...kit.reach, namespace: 'test', emergency: { ...emergency, afterMs: 29_999 } })
+  t.throws(hasty, {
     name: 'RangeError',
     message: /^emergency\.afterMs: 29999 given, expected 30000 to/,
   })
@@ -87,7 +83,6 @@ await t.test(
     const options = { ...reach, namespace: 'test' }
     const message = /^(?!.*lead).*limit of 7 sessions/
     await t.rejects(world.until(connect(options), 31_000), { code: 'deadline', message })
-    await t.rejects(world.until(connect({ ...options, emergency }), 91_000), { code: 'deadline', message })
 
     const tranca = new Connector({ ...options, emergency, patienceMs: 30_000 })
     await t.rejects(world.until(tranca.owner('u').license(4_000), 31_000), { code: 'unreachable', message })

@@ -31,6 +31,7 @@ export async function emergencyDraws(
       if (trouble !== undefined) throw trouble
       return emergency.draw(options, {
         cluster: async (session, signal) => {
+          emergency.numbers.mustBeSettled(sequence.name, sequence.scope)
           const drawn = await fromCluster({ signal })
           if (transaction instanceof Transaction) database.afterDraw(session, transaction, sequence.name)
           return drawn

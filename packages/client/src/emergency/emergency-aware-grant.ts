@@ -10,8 +10,8 @@ import type { Session } from '../session.ts'
 export class EmergencyAwareGrant {
   readonly owner: string
   /**
-   * @internal The `Grant` object that the application holds if it uses a `Connector`. Its fields are updated each time
-   *   that the license is checked out from the cluster again.
+   * The `Grant` object that the application holds. Its fields are updated each time that
+   * the license is checked out from the cluster again.
    */
   view: Grant | undefined
   readonly #wanted: Wanted
@@ -42,11 +42,6 @@ export class EmergencyAwareGrant {
   /** The status of the cluster's grant, or `emergency` if the license was granted without the cluster. */
   get status(): GrantStatus | 'emergency' {
     return this.#grant?.status ?? 'emergency'
-  }
-
-  /** The product that the cluster granted, or undefined if the license was granted without the cluster. */
-  get product(): number | undefined {
-    return this.#grant?.product
   }
 
   /**
@@ -124,10 +119,5 @@ export class EmergencyAwareGrant {
   end(reason: unknown): void {
     if (this.isHeld) this.#lossReason = reasonOf(reason)
     this.#ended.abort(reason)
-  }
-
-  /** Calls {@link release} at the end of an `await using` block. */
-  async [Symbol.asyncDispose](): Promise<void> {
-    await this.release()
   }
 }

@@ -12,7 +12,7 @@ import {
   SessionLostError,
   TrancaError,
 } from '../errors.ts'
-import type { LicenseOptions, Wanted } from '../license.ts'
+import type { Grant, LicenseOptions, Wanted } from '../license.ts'
 import { delayMaxMs } from '../limits.ts'
 import { type SessionOptions, TTL_DEFAULT_MS, within } from '../options.ts'
 import { systemRandom } from '../random.ts'
@@ -21,9 +21,8 @@ import type { Session } from '../session.ts'
 import { SessionSeries } from '../sessions.ts'
 import { EmergencyAwareGrant } from './emergency-aware-grant.ts'
 import { EmergencyDatabase, type EmergencyDatabaseOptions } from './emergency-database.ts'
-import type { Fallback } from './fallback.ts'
-import { FallbackNumbers } from './fallback-numbers.ts'
 import type { EmergencyNumber } from './journal.ts'
+import { JournalNumbers } from './journal-numbers.ts'
 import { JournalSettler } from './journal-settler.ts'
 import { LocalSeats } from './local-seats.ts'
 import { Memory } from './memory.ts'
@@ -59,11 +58,6 @@ export interface EmergencyOptions {
    * cluster, and no number or lock is given out twice.
    */
   readonly database?: EmergencyDatabaseOptions
-  /**
-   * The application's own functions for numbers and locks, which `number` and `withLock` call in an emergency. Only
-   * `connect` accepts this option. It is safe only while no program reaches the cluster.
-   */
-  readonly fallback?: Fallback
   readonly wallMs?: () => number
 }
 
@@ -83,14 +77,14 @@ export interface EmergencyEvents {
    * Emitted when the cluster, after an outage, refuses to check out a license again, for example because another user
    * now has the unit. The grant's signal has already fired.
    */
-  notRegranted: [grant: EmergencyAwareGrant, error: Error]
+  notRegranted: [grant: Grant, error: Error]
   /**
-   * Emitted when a number was issued twice: by the application's fallback during an emergency, and by the cluster.
+   * Emitted when a number was issued twice: a journal has it as an emergency number, and the cluster has issued it too.
    * `health` and the monitor report it too.
    */
   numberTwice: [number: EmergencyNumber]
   /**
-   * Emitted when the cluster could not accept a number that was issued in an emergency, for example because the number
+   * Emitted when the cluster could not accept an emergency number from a journal, for example because the number
    * does not fit the sequence. The counter of that number then issues no numbers.
    */
   unsettled: [number: EmergencyNumber, error: Error]
@@ -106,19 +100,13 @@ export interface EmergencyEvents {
   backgroundError: [error: unknown]
 }
 
-/**
- * The hooks that differ between the two public classes with emergency mode, `Connector` and `EmergencyAwareSession`.
- */
+/** The callbacks through which emergency mode reaches its `Connector`. */
 interface EmergencyHooks {
-  readonly events: Pick<EventEmitter<Omit<EmergencyEvents, 'notRegranted'>>, 'emit'>
-  onNotRegranted(grant: EmergencyAwareGrant, error: Error): void
-  onBegan?(): void
-  onSession?(session: Session): void
-  /**
-   * Waits, with a time limit, until the cluster responds or emergency mode begins. If this hook is absent, calls wait
-   * without that limit, and the client closes permanently when the cluster refuses to open its session.
-   */
-  wait?(what: string, over: Promise<void>, signal: AbortSignal, waitedMs: number): Promise<void>
+  readonly events: Pick<EventEmitter<EmergencyEvents>, 'emit'>
+  onBegan(): void
+  onSession(session: Session): void
+  /** Waits, with a time limit, until the cluster responds or emergency mode begins. */
+  wait(what: string, over: Promise<void>, signal: AbortSignal, waitedMs: number): Promise<void>
 }
 
 interface WorkByPhase<T> {
@@ -137,7 +125,7 @@ interface WorkByPhase<T> {
 export class Emergency {
   readonly namespace: string
   readonly wallMs: () => number
-  readonly numbers: FallbackNumbers
+  readonly numbers: JournalNumbers
   readonly #hooks: EmergencyHooks
   readonly #clock: Clock
   readonly #memory: Memory
@@ -160,7 +148,7 @@ export class Emergency {
     setMaxListeners(Number.POSITIVE_INFINITY, this.#closed.signal)
     this.#hooks = front
     const { namespace, client = 'client', clock = systemClock } = options
-    const { vendorPublicKey, installationId, database, fallback } = emergency
+    const { vendorPublicKey, installationId, database } = emergency
     const { lookMs = 10_000, wallMs = wallNow, file = process.env.TRANCA_EMERGENCY ?? '' } = emergency
     const afterMs = emergencyAfterMs(options, emergency)
     const folder = emergency.journal ?? dirname(file)
@@ -170,8 +158,9 @@ export class Emergency {
         this.#hooks.events.emit('backgroundError', error)
     }
     const memory = new Memory(emergency.journal === undefined && file === '' ? undefined : folder, onError)
-    const numbers = new FallbackNumbers({
-      ...{ fallback, namespace, memory, wallMs },
+    const numbers = new JournalNumbers({
+      namespace,
+      memory,
       onTwice: (number) => this.#hooks.events.emit('numberTwice', number),
       onUnsettled: (number, error) => this.#hooks.events.emit('unsettled', number, error),
     })
@@ -183,21 +172,13 @@ export class Emergency {
     this.namespace = namespace
     this.numbers = numbers
     this.wallMs = wallMs
-    const hasFallback = fallback !== undefined
     this.mode = new EmergencyMode(
-      { clock, wallMs, memory, file, vendorPublicKey, installationId, afterMs, lookMs, hasFallback },
+      { clock, wallMs, memory, file, vendorPublicKey, installationId, afterMs, lookMs },
       {
-        // The second argument of `#takeOver` says whether to stop the fallback (the application's own source of
-        // numbers). It must be stopped after a possible emergency. A fallback that has `begin` can be restarted, so it
-        // is always stopped, even when a process first connects.
-        takeOver: (wasAway) => this.#takeOver(this.#session, wasAway || fallback?.begin !== undefined),
+        takeOver: () => this.#takeOver(this.#session),
         maintain: () => this.#maintain(this.#session),
         onBegan: (until) => {
-          // Start the fallback (the application's own source of numbers) as soon as the emergency begins, and not at
-          // its first use. A late start could re-enable the fallback after another process has reached the cluster
-          // again and stopped it.
-          if (hasFallback) numbers.open('emergency', this.mode.moved).catch(onError)
-          front.onBegan?.()
+          front.onBegan()
           this.#hooks.events.emit('emergencyBegan', until)
         },
         onEnded: (reason) => this.#ended(reason),
@@ -278,7 +259,9 @@ export class Emergency {
   }
 
   async unbind(name: string, options: CallOptions = {}): Promise<void> {
-    const database = this.mustHaveDatabase()
+    const { database } = this
+    if (database === undefined)
+      throw new TrancaError('invalid', 'emergency.database: undefined: expected { pool, sequences }')
     await this.run('sequence.bind', options, {
       cluster: (session, signal) =>
         session.within(database.unbind(session, name), 'sequence.bind', { signal }),
@@ -332,7 +315,7 @@ export class Emergency {
           // The part of the call's wait limit that is already used up. Only the time of the current outage counts, and
           // not the time that the call spent in a queue while the cluster was responding.
           const waitedMs = Math.max(0, Math.min(this.#clock.now() - sinceMs, this.mode.silenceMs))
-          await (this.#hooks.wait?.(what, over, until.signal, waitedMs) ?? over)
+          await this.#hooks.wait(what, over, until.signal, waitedMs)
         } catch (error) {
           if (stop.aborted) throw reasonOf(what, stop)
           // If the emergency mode's phase has changed or the session was lost, the request was lost too, and the loop
@@ -349,11 +332,6 @@ export class Emergency {
     }
   }
 
-  mustHaveDatabase(): EmergencyDatabase {
-    if (this.database !== undefined) return this.database
-    throw new TrancaError('invalid', 'emergency.database: undefined: expected { pool, sequences }')
-  }
-
   #follow(session: Session): void {
     const answered = (): void => {
       if (session.status === 'live') this.mode.answered()
@@ -362,13 +340,8 @@ export class Emergency {
       // If the cluster refuses to open the session, then the cluster is reachable, so no emergency may begin. Other
       // errors need no handling in this callback.
       if (!(error instanceof RefusedError)) return
-      if (this.#hooks.wait !== undefined) {
-        this.#endLicenses(error)
-        return this.mode.refused()
-      }
-      this.#closed.abort(error)
-      this.sessions.stop()
-      this.mode.close()
+      this.#endLicenses(error)
+      this.mode.refused()
     })
     // The cluster has refused a session because the credential has too many. The cluster is therefore reachable, so
     // restart the timer that starts emergency mode when the cluster does not answer.
@@ -380,15 +353,15 @@ export class Emergency {
     session.on('uncertain', () => this.mode.silent())
     session.on('lost', () => this.mode.lost())
     this.mode.silent()
-    this.#hooks.onSession?.(session)
+    this.#hooks.onSession(session)
   }
 
   /**
    * Resumes normal work when the cluster responds again. First reports the numbers and the license usage of the
    * emergency, then checks out the held licenses again, and stores the installation id.
    */
-  async #takeOver(session: Session, mustEnd: boolean): Promise<void> {
-    await this.journals.takeOver(session, mustEnd)
+  async #takeOver(session: Session): Promise<void> {
+    await this.journals.takeOver(session)
     await this.database?.takeOver(session)
     await this.#takeAnew(session)
     await this.#rememberInstallation(session)
@@ -437,7 +410,7 @@ export class Emergency {
       } catch (error) {
         if (!(error instanceof RefusedError)) throw error
         grant.end(error)
-        this.#hooks.onNotRegranted(grant, error)
+        this.#hooks.events.emit('notRegranted', grant.view!, error)
       }
     }
     await Promise.all([...this.grants].map(takeAnew))
@@ -446,8 +419,7 @@ export class Emergency {
 
 /**
  * Returns the validated option `emergency.afterMs`, the time without a response after which emergency mode begins. It
- * must be at least `ttlMs`, because the sessions of other programs keep their locks for that long. With a shorter time,
- * two programs could hold the same lock: one from the cluster, and one from the application's fallback.
+ * must be at least `ttlMs`, because the sessions of other programs keep their locks and licenses for that long.
  *
  * @throws RangeError if the option is out of range
  */
@@ -466,7 +438,6 @@ function whenAborted(signal: AbortSignal): Promise<void> {
 }
 
 function reasonOf(what: string, { reason }: AbortSignal): Error {
-  const isOwn =
-    reason instanceof DeadlineError || reason instanceof ClosedError || reason instanceof RefusedError
+  const isOwn = reason instanceof DeadlineError || reason instanceof ClosedError
   return isOwn ? reason : new AbortedError(what, reason)
 }

@@ -1,15 +1,15 @@
 import { statSync } from 'node:fs'
 import type { Session } from '../session.ts'
-import type { FallbackNumbers } from './fallback-numbers.ts'
-import type { NumberRecord } from './fallback-reports.ts'
 import { Journal, type JournalEvent, markSettled, readLines, unsettledJournals } from './journal.ts'
+import type { JournalNumbers } from './journal-numbers.ts'
+import type { NumberRecord } from './journal-reports.ts'
 import { settleUse } from './use.ts'
 
 export interface JournalParts {
   readonly folder: string
   readonly client: string
   readonly namespace: string
-  readonly numbers: FallbackNumbers
+  readonly numbers: JournalNumbers
   readonly wallMs: () => number
   readonly onError: (error: unknown) => void
 }
@@ -62,12 +62,10 @@ export class JournalSettler {
   /**
    * Reports the emergency journals to the cluster. Call it after an outage, before this process draws numbers from the
    * cluster again.
-   *
-   * @param mustEnd true to call `end` on the application's fallback even if this machine has no journal
    */
-  takeOver(session: Session, mustEnd: boolean): Promise<void> {
+  takeOver(session: Session): Promise<void> {
     this.#endMs = this.#parts.wallMs()
-    return this.#enqueue(session, mustEnd)
+    return this.#enqueue(session)
   }
 
   /**
@@ -75,25 +73,25 @@ export class JournalSettler {
    * failed.
    */
   async maintain(session: Session): Promise<void> {
-    if (this.#isDue) await this.#enqueue(session, false)
+    if (this.#isDue) await this.#enqueue(session)
   }
 
-  #enqueue(session: Session, mustEnd: boolean): Promise<void> {
-    const done = this.#lastSettlement.then(() => this.#settle(session, mustEnd))
+  #enqueue(session: Session): Promise<void> {
+    const done = this.#lastSettlement.then(() => this.#settle(session))
     this.#lastSettlement = done.catch(() => {
       this.#isDue = true
     })
     return done
   }
 
-  async #settle(session: Session, mustEnd: boolean): Promise<void> {
+  async #settle(session: Session): Promise<void> {
     const { folder, numbers, wallMs } = this.#parts
     this.#isDue = false
-    // Stop the application's fallback before reading the journals, so that it cannot issue a number after they were
-    // read.
-    const ended = mustEnd || unsettledJournals(folder).length > 0 ? await numbers.end() : []
     const journals = unsettledJournals(folder).flatMap((file) => this.#read(file))
-    await numbers.settle(session, [...journals.flatMap(({ mentions }) => mentions), ...ended])
+    await numbers.settle(
+      session,
+      journals.flatMap(({ mentions }) => mentions),
+    )
     this.#isDue ||= !numbers.isSettled
     for (const { file, size, mentions, isForeign } of journals) {
       if (isForeign || (mentions.length > 0 && !numbers.isSettled)) continue
@@ -123,8 +121,7 @@ export class JournalSettler {
       }
       return [{ file, size, mentions, isForeign }]
     } catch (error) {
-      // Report the unreadable journal as an error, and continue without it. Its numbers are not issued again, because
-      // the last numbers from `fallback.end` cover them.
+      // Report the unreadable journal as an error, and continue without it. It is read again in the next round.
       this.#fail(error)
       return []
     }

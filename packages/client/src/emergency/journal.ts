@@ -1,6 +1,5 @@
 import {
   closeSync,
-  fdatasyncSync,
   fstatSync,
   mkdirSync,
   openSync,
@@ -31,7 +30,7 @@ export type JournalEvent =
   | {
       readonly what: 'number' | 'rolledBack'
       readonly number: EmergencyNumber
-      /** The namespace of the number's sequence. It is absent in journals that older releases wrote. */
+      /** The namespace of the number's sequence. A stored journal may lack it. */
       readonly namespace?: string
       /** The definition of the sequence, in case the cluster does not have the sequence yet. */
       readonly spec?: SequenceSpec
@@ -55,8 +54,8 @@ export type JournalEvent =
 export type JournalLine = { readonly at: string; readonly owner: string } & JournalEvent
 
 /**
- * An append-only file that records the numbers, licenses and locks that a process granted without the cluster, as one
- * line of JSON each. A number is synced to disk before the application gets it.
+ * An append-only file that records the licenses that a process granted without the cluster, as one line of JSON each. A
+ * stored journal can also have numbers and locks.
  */
 export class Journal {
   readonly #folder: string
@@ -83,7 +82,6 @@ export class Journal {
       const before = !this.#hasWritten && fstatSync(file).size > 0 ? '\n' : ''
       writeSync(file, `${before}${JSON.stringify(line)}\n`)
       this.#hasWritten = true
-      if (line.what === 'number') fdatasyncSync(file)
     } finally {
       closeSync(file)
     }

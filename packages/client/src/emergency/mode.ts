@@ -1,5 +1,4 @@
 import { setMaxListeners } from 'node:events'
-import { statSync } from 'node:fs'
 import type { Clock, Timer } from '../clock.ts'
 import { type FoundEmergency, findEmergency } from './emergency-file.ts'
 import type { Memory } from './memory.ts'
@@ -27,13 +26,6 @@ export interface ModeSettings {
   readonly afterMs: number
   /** The interval between two checks for the emergency key file, and between two attempts of failed background work. */
   readonly lookMs: number
-  /**
-   * True if emergency numbers come from a fallback (the application's own source of numbers), which cannot see the
-   * numbers that the cluster issues. Two stricter rules then apply:
-   * - A long outage is treated like a lost session, because another process may have begun an emergency.
-   * - An emergency key file is valid for only one outage, until the file is written again.
-   */
-  readonly hasFallback: boolean
 }
 
 /** The callbacks of `EmergencyMode`. The client library and the HTTP gateway implement them differently. */
@@ -42,7 +34,7 @@ export interface ModeHandlers {
    * Reports to the cluster the numbers and licenses that were granted while it was unreachable. Calls never overlap,
    * and a failed call is retried until it succeeds.
    *
-   * @param wasAway true if this process or another one may have been in emergency mode
+   * @param wasAway true if this process has lost its session or was in emergency mode
    */
   takeOver(wasAway: boolean): Promise<void>
   /** Does background work that no request waits for. It is called every `lookMs` while the cluster is available. */
@@ -53,12 +45,6 @@ export interface ModeHandlers {
   onError(error: unknown): void
 }
 
-/**
- * After an outage of this length, a client assumes that another process may have entered emergency mode. This applies
- * only if the application has a fallback (its own source of numbers). The value is half of the default wait before
- * emergency mode begins.
- */
-const AWAY_MS = 30_000
 const PAUSE_MIN_MS = 10
 
 /**
@@ -82,7 +68,6 @@ export class EmergencyMode {
   /** True after the handler `onBegan` was called for an emergency, until `onEnded` is called. */
   #isReported = false
   #wasAway = false
-  #hasArrived = false
   /** True if the emergency key file has already been checked during the current outage of the cluster. */
   #wasKeyChecked = false
   #isTakingOver = false
@@ -147,9 +132,6 @@ export class EmergencyMode {
    */
   answered(): void {
     const wasSilent = this.#silentSinceMs !== undefined
-    // Treat a long outage as a lost session. The timer normally does that, but it has not run if the process was
-    // paused.
-    if (this.silenceMs >= this.#awayMs()) this.lost()
     this.#silentSinceMs = undefined
     if (this.#phase === 'searching' || this.#phase === 'emergency') {
       this.#setPhase('returning')
@@ -167,19 +149,14 @@ export class EmergencyMode {
     const { afterMs, clock, lookMs } = this.#settings
     if (this.#timer !== undefined) clock.clearTimer(this.#timer)
     if (this.#isClosed) return
-    const silenceMs = this.silenceMs
-    const untilLossMs = this.#awayMs() - silenceMs
-    const untilBeginMs = this.#wasKeyChecked ? lookMs : afterMs - silenceMs
-    const pauseMs = Math.min(lookMs, untilBeginMs, untilLossMs > 0 ? untilLossMs : lookMs)
+    const pauseMs = this.#wasKeyChecked ? lookMs : Math.min(lookMs, afterMs - this.silenceMs)
     this.#timer = clock.setTimer(() => this.#onTimer(), Math.max(PAUSE_MIN_MS, pauseMs))
   }
 
   #onTimer(): void {
-    const silenceMs = this.silenceMs
-    const isDue = silenceMs >= this.#settings.afterMs
+    const isDue = this.silenceMs >= this.#settings.afterMs
     this.#wasKeyChecked = isDue
     this.#schedule()
-    if (silenceMs >= this.#awayMs()) this.lost()
     if (isDue) this.#maybeBegin()
     if (this.#silentSinceMs !== undefined) return
     if (this.#phase === 'returning') void this.#takeOver()
@@ -213,10 +190,7 @@ export class EmergencyMode {
     const { moved } = this
     let isDone = false
     try {
-      // The argument of `takeOver` says whether any process may have been in emergency mode. It is also true if this
-      // process connects for the first time and finds a valid emergency key, because other processes may have just used
-      // that key.
-      await this.#handlers.takeOver(this.#wasAway || (!this.#hasArrived && this.#findKey().ok))
+      await this.#handlers.takeOver(this.#wasAway)
       isDone = true
     } catch (error) {
       if (!moved.aborted && !this.#isClosed) this.#handlers.onError(error)
@@ -228,11 +202,7 @@ export class EmergencyMode {
   }
 
   #finishReturn(): void {
-    const { hasFallback, memory } = this.#settings
-    const stamp = hasFallback && this.#wasAway ? this.#keyFileStamp() : undefined
-    if (stamp !== undefined) memory.write(['settled key'], stamp)
     this.#wasAway = false
-    this.#hasArrived = true
     this.#setPhase('cluster')
     this.#reportEnd('cluster')
     void this.#maintain()
@@ -252,24 +222,9 @@ export class EmergencyMode {
   }
 
   #findKey(): FoundEmergency {
-    const { file, hasFallback, memory, vendorPublicKey, wallMs } = this.#settings
+    const { file, memory, vendorPublicKey, wallMs } = this.#settings
     const installationId = this.#settings.installationId ?? memory.installationId
-    const found = findEmergency({ file, vendorPublicKey, installationId, wallMs: wallMs() })
-    if (!found.ok || !hasFallback || memory.read(['settled key']) !== this.#keyFileStamp()) return found
-    const advice = 'if the whole cluster is down again, write the file again (touch)'
-    return { ok: false, problem: `${file} is of an outage that is settled: ${advice}` }
-  }
-
-  /**
-   * Returns the modification time of the emergency key file, which changes whenever the file is written. Returns
-   * undefined if the file is not accessible.
-   */
-  #keyFileStamp(): string | undefined {
-    try {
-      return String(statSync(this.#settings.file, { bigint: true }).mtimeNs)
-    } catch {
-      return undefined
-    }
+    return findEmergency({ file, vendorPublicKey, installationId, wallMs: wallMs() })
   }
 
   #reportEnd(reason: 'cluster' | 'midnight'): void {
@@ -282,15 +237,6 @@ export class EmergencyMode {
   get silenceMs(): number {
     if (this.#silentSinceMs === undefined) return Number.NEGATIVE_INFINITY
     return this.#settings.clock.now() - this.#silentSinceMs
-  }
-
-  /**
-   * Returns the length of an outage after which another process may be about to begin its emergency. Such an outage is
-   * treated like a lost session. The result is infinite if the application has no fallback (its own source of numbers).
-   */
-  #awayMs(): number {
-    const { afterMs, hasFallback } = this.#settings
-    return hasFallback ? Math.min(afterMs / 2, AWAY_MS) : Number.POSITIVE_INFINITY
   }
 
   #setPhase(phase: EmergencyPhase): void {

@@ -115,8 +115,8 @@ function peakOf(spans: readonly Span[], hourMs: number): number {
 }
 
 /**
- * Parses the requested feature, product or module of a journal line. The text is JSON, except that older gateways wrote
- * a feature name without quotes.
+ * Parses the requested feature, product or module of a journal line. The text is JSON, except that a stored journal may
+ * have a feature name without quotes.
  */
 function wantedOf(text: string): Wanted {
   let value: unknown = text

@@ -4,9 +4,9 @@ import { once } from 'node:events'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import {
+  Connector,
   connect,
-  type EmergencyAwareDraw,
-  type EmergencyAwareLock,
+  type Draws,
   type Query,
   type SequenceOptions,
   type Transport,
@@ -67,24 +67,27 @@ async function program(client: string) {
     wallMs,
     database,
   }
-  const erp = await connect({
+  const erp = new Connector({
     ...reach,
     client,
     transport,
     ttlMs: 6_000,
     emergency: { ...emergency, afterMs: 6_000, lookMs: 200 },
   })
+  const numbers = await erp.numbers({ query })
   const transaction = async <T>(
-    work: (draw: EmergencyAwareDraw, lock: EmergencyAwareLock, query: Query) => Promise<T>,
+    work: (draw: Draws, lock: Draws['lock'], query: Query) => Promise<T>,
   ): Promise<T> => {
     const connection = await pool.connect()
     const own = (sql: string) => connection.query(sql)
     try {
-      return await erp.owner('ana').transaction(own, (draw, lock) => work(draw, lock, own))
+      return await numbers.transaction(own, (draw) => work(draw, draw.lock, own))
     } finally {
       connection.release()
     }
   }
+  // A draw waits until the program has bound its sequences, and has copied their counters.
+  await transaction((draw) => draw.many('nf', 0))
   return {
     erp,
     transaction,
@@ -189,7 +192,7 @@ t.test('what has no arbiter is refused', async (t) => {
     code: 'emergencyOnly',
     message: /\(unlisted\).*database\.sequences/,
   })
-  await t.rejects(b.erp.owner('ana').number('nf'), { code: 'emergencyOnly' })
+  await t.rejects(b.erp.owner('ana').sequence('nf').reserve(), { code: 'emergencyOnly' })
   await t.rejects(
     b.erp.owner('ana').withLock('closing', () => 1),
     { code: 'emergencyOnly' },

@@ -107,23 +107,6 @@ await t.test(
   },
 )
 
-await t.test('the work of a SteadyOwner gets the token of the cluster, and none of a fallback', async (t) => {
-  const { scene, host, done, cut } = await start(t)
-  const fallback = {
-    lock: async () => {},
-    unlock: async () => {},
-    number: async () => '1',
-    end: async () => [],
-  }
-  const ana = (await done(scene.program(host, { fallback }))).owner('ana')
-  t.ok((await done(ana.withLock('a', (_, token) => token)))! > 0)
-  scene.giveKey(host)
-  await cut()
-  t.equal(await done(ana.withLock('a', (_, token) => token)), undefined)
-  const emergency = { ...scene.emergencyOf(host), fallback }
-  t.throws(() => new Connector({ ...scene.optionsOf(host), emergency }), /^emergency\.fallback/)
-})
-
 await t.test('the license of a bundle that arrives while the connector closes is not held', async (t) => {
   const { tranca, done, users } = await start(t)
   const asked = tranca.owner('ana').bundle([{ op: 'license.checkout', product: product.full, user: 'ana' }])

@@ -2,12 +2,12 @@
 // Several ERP processes, their database and a cluster, with partitions and outages. No number is on two documents.
 // More seeds: TRANCA_SEEDS=1..200 node packages/testing/simulator/dist/test/emergency.test.js
 
-import { connect, type Fallback, RefusedError, type ResultOf, TrancaError } from '@tranca/client'
+import { connect, type ResultOf, TrancaError } from '@tranca/client'
 import { testSeeds } from '@tranca/tool/random'
 import t from 'tap'
 import type { Host } from '../src/world/host.ts'
 import { Database, SqlError } from './scene/database.ts'
-import { NAMESPACE, Outage, padded, SPEC, TTL_MS } from './scene/outage.ts'
+import { NAMESPACE, Outage, padded, SPEC } from './scene/outage.ts'
 
 const TROUBLE_MS = 50_000
 /** The largest number of the old system, in the branch that is drawn from only in emergencies. */
@@ -93,17 +93,18 @@ class WithDatabase extends Scene {
   }
 
   async #erp(host: Host): Promise<void> {
-    const erp = await this.program(host, {
+    const erp = this.program(host, {
       database: { query: this.database.connect(host), sequences: ['nf'] },
     })
     erp.on('backgroundError', (error) => this.expect(error))
+    const numbers = await erp.numbers({ query: this.database.connect(host) })
     for (const user of ['ana', 'bia']) {
       const query = this.database.connect(host)
       void this.repeat(host, () =>
-        erp.owner(user).transaction(query, async (draw, lock) => {
-          if (this.random.chance(0.3)) await this.#alone(host, lock('closing'))
-          const branch = erp.status === 'emergency' && this.random.chance(0.2) ? QUIET : BUSY
-          const number = await draw('nf', { branch, deadlineMs: 2_000 })
+        numbers.transaction(query, async (draw) => {
+          if (this.random.chance(0.3)) await this.#alone(host, draw.lock('closing'))
+          const branch = erp.isEmergency && this.random.chance(0.2) ? QUIET : BUSY
+          const number = await draw(erp.owner(user).sequence('nf', { branch }), { deadlineMs: 2_000 })
           await this.pause(host, this.random.between(0, 30))
           await store(query, branch, number.value)
           if (this.random.chance(0.1)) throw new SqlError('the user gave up')
@@ -184,68 +185,6 @@ class WithDatabase extends Scene {
   }
 }
 
-/** With `fallback`, no number is doubled if the whole cluster is down, also if only some machines have the key. */
-class WithFallback extends Scene {
-  readonly #documents = new Set<string>()
-  readonly #state = { isOpen: false, last: 0 }
-
-  async play(): Promise<void> {
-    await this.ready()
-    for (const host of this.machines) void this.#erp(host)
-    for (let outage = 0; outage < 2; outage++) {
-      await this.reach(this.random.between(3_000, 6_000))
-      const [first, second] = this.machines
-      const keyed = this.random.chance(0.5) ? [first!] : [first!, second!]
-      this.stop(4 * TTL_MS)
-      for (const host of keyed) this.giveKey(host)
-      await this.reach(3 * TTL_MS)
-      // The machines without a key are the first ones that have the cluster again.
-      this.cut(
-        keyed,
-        this.cluster.members.map(({ host }) => host),
-        4 * TTL_MS,
-      )
-      await this.reach(7 * TTL_MS)
-    }
-    this.isResting = true
-  }
-
-  async #erp(host: Host): Promise<void> {
-    // Without `begin`, only the loss of the cluster makes a process end the fallback.
-    const { begin: _, ...withoutBegin } = this.#fallback()
-    const fallback = host === this.machines[0] ? this.#fallback() : withoutBegin
-    const erp = await this.program(host, { fallback })
-    await this.repeat(host, async () => {
-      const number = await erp.owner('ana').number('nf', { spec: SPEC, deadlineMs: 2_000 })
-      if (this.random.chance(0.2)) return number.rollback()
-      this.check(!this.#documents.has(number.value), `${number.value} is on two documents`)
-      this.#documents.add(number.value)
-      if (number.isEmergency) this.emergencyNumbers += 1
-      await number.confirm().catch(() => this.#documents.delete(number.value))
-    })
-  }
-
-  #fallback(): Fallback {
-    const state = this.#state
-    return {
-      begin: async () => {
-        state.isOpen = true
-      },
-      lock: async () => undefined,
-      unlock: async () => undefined,
-      number: async () => {
-        if (!state.isOpen) throw new RefusedError('fallback', 'closed', {})
-        state.last = Math.max(state.last, ...[...this.#documents].map(Number)) + 1
-        return String(state.last)
-      },
-      end: async () => {
-        state.isOpen = false
-        return state.last === 0 ? [] : [{ name: 'nf', company: '', branch: '', value: String(state.last) }]
-      },
-    }
-  }
-}
-
 function store(query: Query, branch: string, number: string): Promise<unknown> {
   return query(`INSERT INTO invoice (branch, number) VALUES ('${branch}', '${number}')`)
 }
@@ -263,14 +202,4 @@ await t.test('with the database as the arbiter, partitions double no number and 
     besideCluster += scene.besideCluster
   }
   t.ok(besideCluster > 0, `${besideCluster} of them beside a cluster that served`)
-})
-
-await t.test('with a fallback, an outage of the whole cluster doubles no number', async (t) => {
-  const folder = t.testdir()
-  for (const seed of seeds) {
-    const scene = new WithFallback(seed, folder)
-    await scene.play()
-    t.equal(scene.world.violation, undefined, `seed ${seed}`)
-    t.ok(scene.emergencyNumbers > 0, `${scene.emergencyNumbers} emergency numbers`)
-  }
 })

@@ -167,7 +167,7 @@ for (const [title, call] of Object.entries(workerCalls)) {
 
 await t.test('a cycle through the worker of an owner that knows emergencies is refused', async (t) => {
   const { scene, after, codes } = await start(t)
-  const session = await scene.awaits('a second session', scene.program(scene.world.addHost('till')))
+  const session = scene.program(scene.world.addHost('till'))
   const [ana, bia] = [session.owner('ana'), session.owner('bia')]
   const job = after(1_000, () => ana.withLock('B', nothing))
   const ends = await codes(

@@ -108,7 +108,6 @@ export class Emergency {
         installationId,
         afterMs,
         lookMs,
-        hasFallback: false,
       },
       {
         takeOver: async (wasAway) => {

@@ -1,6 +1,6 @@
-import { mkdirSync, utimesSync, writeFileSync } from 'node:fs'
+import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { connect, type EmergencyAwareSession, type EmergencyOptions, type ResultOf } from '@tranca/client'
+import { Connector, type EmergencyOptions, type ResultOf } from '@tranca/client'
 import { formatKeyFile, signKey } from '@tranca/license-key'
 import { featureLevel } from '@tranca/protocol'
 import { Panel } from '../../src/check/panel.ts'
@@ -22,7 +22,6 @@ export class Outage extends Play {
   readonly cluster: Cluster
   readonly #folder: string
   readonly #level: number
-  #keys = 0
 
   constructor(
     seed: number,
@@ -79,9 +78,6 @@ export class Outage extends Play {
       installationId,
     } as const
     writeFileSync(this.#keyOf(host), formatKeyFile(signKey(body, vendorKeys.privateKeyPem)))
-    // Virtual time is faster than the clock of the file system.
-    this.#keys += 1
-    utimesSync(this.#keyOf(host), this.#keys, this.#keys)
   }
 
   optionsOf(host: Host) {
@@ -90,13 +86,9 @@ export class Outage extends Play {
   }
 
   /** A process with emergency mode. */
-  program(
-    host: Host,
-    more: Partial<EmergencyOptions> = {},
-    namespace = NAMESPACE,
-  ): Promise<EmergencyAwareSession> {
+  program(host: Host, more: Partial<EmergencyOptions> = {}, namespace = NAMESPACE): Connector {
     const emergency = { ...this.emergencyOf(host), ...more }
-    return connect({ ...this.optionsOf(host), namespace, deadlineMs: 600_000, emergency })
+    return new Connector({ ...this.optionsOf(host), namespace, emergency })
   }
 
   emergencyOf(host: Host): EmergencyOptions {

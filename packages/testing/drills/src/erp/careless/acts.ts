@@ -28,7 +28,6 @@ export function formsOf(name: CaseName, driver: DriverName): readonly Form[] {
   if (driver === 'advpl') return forms.slice(0, 1)
   // Django's programs draw only inside its own `atomic`.
   if (driver.startsWith('django')) return forms.filter((form) => form === 'hook')
-  if (driver === 'emergency') return forms.filter((form) => form === 'transaction' || form === 'borrowed')
   return forms.filter((form) => form !== 'hook' || !needsFramework || FRAMEWORKS.includes(driver))
 }
 

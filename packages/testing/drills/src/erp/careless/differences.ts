@@ -118,18 +118,4 @@ export const differences: readonly Difference[] = [
     en: 'Each call draws one number, and each number is settled alone.',
     pt: 'Cada chamada tira um número, e cada número é resolvido sozinho.',
   },
-  {
-    driver: 'emergency',
-    client: 'TypeScript',
-    cases: withoutMany,
-    en: 'With `connect({ emergency })` in place of a `Connector`, each call draws one number.',
-    pt: 'Com `connect({ emergency })` no lugar de um `Connector`, cada chamada tira um número.',
-  },
-  {
-    driver: 'emergency',
-    client: 'TypeScript',
-    cases: { autocommit: null },
-    en: 'With `connect({ emergency })` in place of a `Connector`, only `transaction` draws. A framework cannot begin and end the transaction.',
-    pt: 'Com `connect({ emergency })` no lugar de um `Connector`, só `transaction` tira números. Um framework não pode iniciar e terminar a transação.',
-  },
 ]

@@ -1,21 +1,21 @@
 import { readFileSync } from 'node:fs'
-import { setTimeout as delay } from 'node:timers/promises'
 import {
+  Connector,
   connect,
   type DrawnNumber,
   type DrawnNumbers,
-  type EmergencyNumber,
-  type Fallback,
+  type Draws,
   type Numbers,
   type Sequence,
+  type Session,
   type SettleOptions,
 } from '@tranca/client'
 import mysql from 'mysql2/promise'
 import pg from 'pg'
 import type { Act } from './protocol.ts'
 
-/** How the driver in TypeScript draws its numbers. `ledger` and `fallback` are the unsafe ways, without the table. */
-export type Way = 'table' | 'emergency' | 'ledger' | 'fallback'
+/** How the driver in TypeScript draws its numbers. `ledger` is the unsafe way, without the table. */
+export type Way = 'table' | 'emergency' | 'ledger'
 
 export interface Drawn {
   readonly text: string
@@ -45,8 +45,6 @@ interface Connection {
 }
 type Settled = Record<'confirm' | 'rollback', () => Promise<void>>
 
-// Release 0.2.0 has no connector, so a named import would fail there.
-const { Connector } = await import('@tranca/client')
 const env = process.env as Record<string, string>
 const place = {
   addresses: env.TRANCA_ADDRESSES!,
@@ -65,51 +63,17 @@ const pools = new Map<string, pg.Pool | mysql.Pool>()
 const pool = poolAt()
 
 export const ways: Readonly<Record<Way, () => Promise<Erp>>> = {
-  async table() {
-    const session = env.ERP_CONNECTOR ? new Connector(place) : await connect(place)
-    const numbers = (await session.numbers(pool, { onError: console.error })) as Numbers<Connection>
-    const play: Erp['play'] = (act, work, settled = []) => {
-      const sequence = session.owner(`u${act.id}`).sequence(act.sequence.name, optionsOf(act))
-      if (act.form === 'transaction')
-        return numbers.transaction((own, draw) =>
-          work({
-            query: (sql) => own.query(sql),
-            draw: () => draw(sequence),
-            many: (count) => draw.many(sequence, count),
-          }),
-        )
-      if (act.form !== 'borrowed') return byHand(act, numbers, sequence, work, settled)
-      return withConnection(act, (query) =>
-        numbers.transaction(query, (draw) =>
-          work({ query, draw: () => draw(sequence), many: (count) => draw.many(sequence, count) }),
-        ),
-      )
-    }
-    const close = async (): Promise<void> => {
-      if (env.ERP_CLOSES_POOL === 'first') await pool.end()
-      await session.close()
-      if (env.ERP_CLOSES_POOL === 'last') await pool.end()
-    }
-    return { play, isLost: () => 'signal' in session && session.signal.aborted, close }
-  },
+  table: async () => withTable(env.ERP_CONNECTOR ? new Connector(place) : await connect(place)),
 
-  async emergency() {
-    const erp = await connectWithEmergency({ database: { pool, sequences: ['nf', 'cases'] } })
-    erp.on('backgroundError', console.error)
-    await erp.owner('start').transaction(async () => undefined)
-    const play: Erp['play'] = (act, work) => {
-      const [owner, { name }] = [erp.owner(`u${act.id}`), act.sequence]
-      if (act.form === 'transaction')
-        return owner.transaction((own: Connection, draw, lock) =>
-          work({ query: (sql) => own.query(sql), draw: () => draw(name, optionsOf(act)), lock }),
-        )
-      return withConnection(act, (query) =>
-        owner.transaction(query, (draw, lock) =>
-          work({ query, draw: () => draw(name, optionsOf(act)), lock }),
-        ),
-      )
-    }
-    return { play, isLost: () => false, close: () => erp.close() }
+  emergency() {
+    const afterMs = Number(env.ERP_EMERGENCY_MS)
+    const files = { file: env.ERP_EMERGENCY_KEY!, ...(env.ERP_JOURNAL && { journal: env.ERP_JOURNAL }) }
+    const vendorPublicKey = readFileSync(env.ERP_VENDOR_KEY!, 'utf8')
+    const database = { pool, sequences: ['nf', 'cases'] }
+    const emergency = { vendorPublicKey, ...files, afterMs, lookMs: 500, database }
+    return withTable(
+      new Connector({ ...place, ttlMs: afterMs, emergency }).on('backgroundError', console.error),
+    )
   },
 
   /** The number returns if the process dies between COMMIT and confirm. */
@@ -121,34 +85,29 @@ export const ways: Readonly<Record<Way, () => Promise<Erp>>> = {
     }
     return { play, isLost: () => session.signal.aborted, close: () => session.close() }
   },
-
-  /** The processes that still have the cluster do not ask the fallback. */
-  async fallback() {
-    const erp = await connectWithEmergency({ fallback: fallbackOn(pool as pg.Pool) })
-    const clerk = erp.owner('clerk')
-    const play: Erp['play'] = (act, work) =>
-      clerk.withLock('closing', async () => {
-        const number = await clerk.number(act.sequence.name, optionsOf(act))
-        const drawn = { text: number.text, isEmergency: erp.status === 'emergency' }
-        await withoutTable(act, number, (query) =>
-          work({ query, draw: async () => drawn, lock: async () => undefined }),
-        )
-      })
-    return { play, isLost: () => false, close: () => erp.close() }
-  },
 }
 
-function connectWithEmergency(
-  way: { fallback: Fallback } | { database: { pool: object; sequences: string[] } },
-) {
-  const afterMs = Number(env.ERP_EMERGENCY_MS)
-  const files = { file: env.ERP_EMERGENCY_KEY!, ...(env.ERP_JOURNAL && { journal: env.ERP_JOURNAL }) }
-  const vendorPublicKey = readFileSync(env.ERP_VENDOR_KEY!, 'utf8')
-  return connect({
-    ...place,
-    ttlMs: afterMs,
-    emergency: { vendorPublicKey, ...files, afterMs, lookMs: 500, ...way },
-  })
+async function withTable(session: Connector | Session): Promise<Erp> {
+  const numbers = (await session.numbers(pool, { onError: console.error })) as Numbers<Connection>
+  const play: Erp['play'] = (act, work, settled = []) => {
+    const sequence = session.owner(`u${act.id}`).sequence(act.sequence.name, optionsOf(act))
+    const toolsOf = (query: Query, draw: Draws): Tools => ({
+      query,
+      draw: () => draw(sequence),
+      many: (count) => draw.many(sequence, count),
+      lock: draw.lock,
+    })
+    if (act.form === 'transaction')
+      return numbers.transaction((own, draw) => work(toolsOf((sql) => own.query(sql), draw)))
+    if (act.form !== 'borrowed') return byHand(act, numbers, sequence, work, settled)
+    return withConnection(act, (query) => numbers.transaction(query, (draw) => work(toolsOf(query, draw))))
+  }
+  const close = async (): Promise<void> => {
+    if (env.ERP_CLOSES_POOL === 'first') await pool.end()
+    await session.close()
+    if (env.ERP_CLOSES_POOL === 'last') await pool.end()
+  }
+  return { play, isLost: () => 'signal' in session && session.signal.aborted, close }
 }
 
 function optionsOf({ sequence: { company, width } }: Act) {
@@ -247,25 +206,4 @@ async function withoutTable(act: Act, number: Settled, work: (query: Query) => P
     throw error
   }
   await number.confirm()
-}
-
-/** The lock is a row, and the next number follows the largest invoice. */
-function fallbackOn(database: pg.Pool): Fallback {
-  let last: EmergencyNumber | undefined
-  return {
-    async lock() {
-      const take = 'INSERT INTO fallback_lock VALUES (1) ON CONFLICT DO NOTHING RETURNING id'
-      while ((await database.query(take)).rows.length === 0) await delay(25)
-    },
-    async unlock() {
-      await database.query('DELETE FROM fallback_lock')
-    },
-    async number(asked) {
-      const { rows } = await database.query<{ number: string }>('SELECT max(number) AS number FROM invoice')
-      const { number } = rows[0]!
-      last = { ...asked, value: String(Number(number) + 1).padStart(number.length, '0') }
-      return last.value
-    },
-    end: async () => (last === undefined ? [] : [last]),
-  }
 }

@@ -21,9 +21,7 @@ export const erpTable = defineDrill({
       notWith: ['short'],
     },
     unsafe: {
-      about:
-        'show that the drill can fail: the workers in TypeScript do not use the table tranca_numbers there',
-      choices: ['numbers', 'emergency'],
+      about: 'show that the drill can fail: the workers in TypeScript do not use the table tranca_numbers',
     },
   },
   async run({ short, kills, unsafe }, { seed, directory, signal, say }) {

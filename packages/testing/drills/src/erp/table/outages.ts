@@ -8,8 +8,6 @@ export interface OutageParts {
   readonly lanes: readonly Lane[]
   /** The two clients that have emergency mode, or none. */
   readonly emergencyLanes: readonly Lane[]
-  /** Whether these are killed during an emergency. */
-  readonly killsInEmergency: boolean
   readonly random: Random
 }
 
@@ -44,7 +42,7 @@ export const outages: readonly Outage[] = [
   {
     name: 'one worker is cut off from a healthy cluster',
     isEmergency: true,
-    async run({ site, lanes, emergencyLanes, killsInEmergency, random }, round) {
+    async run({ site, lanes, emergencyLanes, random }, round) {
       const [alone, other] = random.sample(emergencyLanes, 2) as [Lane, Lane]
       const { pid } = await alone.worker
       site.cluster.proxies.cut(pid)
@@ -53,18 +51,18 @@ export const outages: readonly Outage[] = [
         site.whenPosted([alone.client], inEmergency),
         site.whenPosted(clientsOf([...lanes, other])),
       ])
-      if (killsInEmergency && round % 2 === 1) await alone.inflict(random.pick(kills), 0)
+      if (round % 2 === 1) await alone.inflict(random.pick(kills), 0)
       site.cluster.proxies.heal(pid)
     },
   },
   {
     name: 'the whole cluster is down',
     isEmergency: true,
-    async run({ site, emergencyLanes, killsInEmergency, random }) {
+    async run({ site, emergencyLanes, random }) {
       const { members } = site.cluster
       await Promise.all(members.members.map(({ name }) => members.kill(name)))
       await site.whenPosted(clientsOf(emergencyLanes), inEmergency)
-      if (killsInEmergency) await random.pick(emergencyLanes).inflict(random.pick(kills), 0)
+      await random.pick(emergencyLanes).inflict(random.pick(kills), 0)
       for (const { name } of members.members) await members.restart(name)
     },
   },

@@ -15,8 +15,8 @@ export interface RunOptions {
   readonly directory: string
   /** At least this many kills. With 0, each client meets each fault once, and each outage happens once. */
   readonly kills: number
-  /** The workers in TypeScript do this without the table. */
-  readonly unsafe: 'numbers' | 'emergency' | undefined
+  /** The workers in TypeScript draw their numbers without the table. */
+  readonly unsafe: boolean
   readonly seed: number
   readonly signal: AbortSignal
   readonly say: (line: string) => void
@@ -35,7 +35,7 @@ export async function runDrill(options: RunOptions): Promise<RunResult> {
   const closers: (() => Promise<unknown>)[] = []
   try {
     const programs = {
-      typescript: nodeProgram(unsafe === 'numbers' ? 'ledger' : 'table'),
+      typescript: nodeProgram(unsafe ? 'ledger' : 'table'),
       python: await drivers.psycopg2({ folder: directory, signal }),
       java: await drivers.java({ folder: directory, signal }),
       dotnet: await drivers.dotnet({ folder: directory, signal }),
@@ -64,15 +64,13 @@ async function work(
   const { unsafe, seed } = options
   const lanes = Object.entries(programs).map(([client, program]) => new Lane(site, client, program))
   // Emergency mode binds the sequence to the table. The cluster would then refuse the unsafe worker.
-  const emergencyLanes = (unsafe === 'numbers' ? [] : ['emergency-a', 'emergency-b']).map(
-    (client) => new Lane(site, client, nodeProgram(unsafe === 'emergency' ? 'fallback' : 'emergency')),
+  const emergencyLanes = (unsafe ? [] : ['emergency-a', 'emergency-b']).map(
+    (client) => new Lane(site, client, nodeProgram('emergency')),
   )
   const all = [...lanes, ...emergencyLanes]
   const play = async (): Promise<undefined> => {
     await site.whenPosted(clientsOf(all))
-    // Without the table a kill doubles numbers by itself, which would hide what the emergency does.
-    const killsInEmergency = unsafe === undefined
-    await causeFaults({ site, lanes, emergencyLanes, killsInEmergency, random: new Random(seed) }, options)
+    await causeFaults({ site, lanes, emergencyLanes, random: new Random(seed) }, options)
     await calmDown(site, all)
   }
   const stalls: string[] = []
@@ -119,9 +117,7 @@ async function causeFaults(parts: OutageParts, { kills: wanted, unsafe, say }: R
     } while (killed() < wanted)
   }
   const disrupt = async (): Promise<void> => {
-    const possible = outages.filter(
-      ({ isEmergency }) => unsafe === undefined || isEmergency === (unsafe === 'emergency'),
-    )
+    const possible = outages.filter(({ isEmergency }) => !(unsafe && isEmergency))
     for (let round = 0; round === 0 || killed() < wanted; round += 1) {
       for (const outage of possible) {
         if (round > 0) await delay(limits.calmMs, undefined, { signal: site.signal })

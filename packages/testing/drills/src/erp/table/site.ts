@@ -80,7 +80,6 @@ export class Site {
     return worker
   }
 
-  /** With a `fallback`, each emergency needs the file written anew. */
   writeEmergencyKey(): void {
     this.cluster.writeEmergencyKey(this.#emergencyKey)
   }

@@ -9,9 +9,7 @@ export const SCHEMA = `
   CREATE INDEX ON invoice (id);
   -- The holder of the lock reads the largest serial, and writes the next one.
   CREATE TABLE closing (serial int NOT NULL, client text NOT NULL);
-  CREATE INDEX ON closing (serial);
-  -- Only for --unsafe emergency.
-  CREATE TABLE fallback_lock (id int PRIMARY KEY)`
+  CREATE INDEX ON closing (serial)`
 
 /** One promise, and the values that break it. */
 export interface Check {

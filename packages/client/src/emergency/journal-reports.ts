@@ -4,17 +4,11 @@ import type { EmergencyNumber } from './journal.ts'
 import { normalize, periodAt } from './number-form.ts'
 import type { NumberReport } from './settle.ts'
 
-/**
- * One record about a number that was issued in an emergency. It comes from a journal file or from the application's
- * fallback.
- */
+/** One line of a journal file about a number that was issued in an emergency. */
 export interface NumberRecord {
   readonly number: EmergencyNumber
-  /**
-   * The kind of record: the number was issued (`number`), was rolled back (`rolledBack`), or is a counter's last number
-   * as returned by `fallback.end` (`last`). `last` does not say whether a document has the number.
-   */
-  readonly what: 'number' | 'rolledBack' | 'last'
+  /** The kind of record: the number was issued (`number`), or was rolled back (`rolledBack`). */
+  readonly what: 'number' | 'rolledBack'
   readonly atMs: number
   readonly spec?: SequenceSpec | undefined
 }
@@ -35,7 +29,7 @@ export function branchKey({ name, company, branch }: Omit<EmergencyNumber, 'valu
  * each period. A value that does not fit the sequence gets a separate report, which comes first and makes the cluster
  * stop the counter.
  *
- * @param mentions the records of the numbers, with the records from the journal files first
+ * @param mentions the records of the numbers
  * @param form the sequence's definition and prefix, or undefined if the definition is unknown
  */
 export function reportsOf(
@@ -52,15 +46,11 @@ export function reportsOf(
       misfit = given
       continue
     }
-    // True if this record is a counter's last emergency number, and a journal file has already listed that number. Such
-    // a record is skipped if it names no period, because a period computed from the current time could be wrong.
-    const isListed = what === 'last' && [...periods.values()].some(({ uses }) => uses.has(value))
-    if (isListed && !number.period) continue
     const period = number.period || periodAt(form.spec, atMs)
     const known = periods.get(period) ?? { last: value, uses: new Map<string, number>() }
     periods.set(period, known)
     if (value > known.last) known.last = value
-    if (what !== 'last') known.uses.set(value, (known.uses.get(value) ?? 0) + (what === 'number' ? 1 : -1))
+    known.uses.set(value, (known.uses.get(value) ?? 0) + (what === 'number' ? 1 : -1))
   }
   const reports = [...periods].map(([period, { last, uses }]): NumberReport => {
     const values = [...uses.keys()].sort()
