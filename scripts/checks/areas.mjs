@@ -22,7 +22,7 @@ const consensus = packages('raft-ts/src storage/src node/src/replica node/src/pe
 const core = [...consensus, ...packages('ledger/src protocol/src node/src client/src')]
 const otherClients = packages('client-python client-java client-dotnet client-advpl')
 const numbers = [...packages('ledger/src/sequence ledger/src/database client/src/database'), ...otherClients]
-const recovery = packages('ledger/src/recovery node/src/recovery client/src/reconcile')
+const recovery = packages('ledger/src/recovery node/src/recovery client/src/reconcile settlement/src')
 const installation = packages('distribution/src cli/src/machine')
 const dependencies = 'package-lock.json'
 
@@ -71,17 +71,13 @@ export const areas = {
   interrupted: packages('cli/src/machine cli/test/interrupted.test.ts'),
   'long-lists': packages('monitor'),
   'frameworks-mysql': packages('client/src/database'),
-  'browser-drill': [...packages('monitor client/src/reconcile'), ...drills('erp/going-back')],
+  'browser-drill': [...packages('monitor client/src/reconcile settlement/src'), ...drills('erp/going-back')],
   'mixed-drill': [...numbers, ...recovery, ...drills('erp/going-back erp/ordinary-days')],
   'member-drills': [...consensus, ...packages('node/src/members'), ...drills('scenarios')],
   'network-drills': [...consensus, ...drills('scenarios network')],
   'machine-drills': [...consensus, ...drills('clocks disks power')],
   losses: [...packages('client/src/holding ledger/src/session'), ...otherClients, ...drills('losses')],
-  sites: [
-    ...packages('ledger/src/license client/src/site cli/src/site'),
-    ...drills('sites'),
-    'docs/sites.md',
-  ],
+  sites: [...packages('ledger/src/license cli/src/site'), ...drills('sites'), 'docs/sites.md'],
   calm: [...consensus, ...packages('virtual-address/src'), ...drills('calm')],
   'production-year': [...installation, ...packages('distribution/test/production')],
   playbook: [...installation, ...packages('distribution/test/production'), 'cluster-configs/ansible'],

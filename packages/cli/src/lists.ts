@@ -1,5 +1,6 @@
 import { RefusedError } from '@tranca/client'
-import { collect, listNamespaces, pagesOf, type Reader } from '@tranca/client/internal'
+import { collect, pagesOf, type Reader } from '@tranca/client/internal'
+import { listNamespaces } from '@tranca/settlement'
 import type { Cell, ColumnName } from './columns.ts'
 import type { Context } from './context.ts'
 import { otherNamespacesWith } from './numbering/other-namespaces.ts'

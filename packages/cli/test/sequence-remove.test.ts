@@ -4,7 +4,7 @@
 import { appendFileSync, existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { withSession } from '@tranca/client'
-import { whenIdle } from '@tranca/client/internal'
+import { whenIdle } from '@tranca/settlement'
 import { shellWord } from '@tranca/tool/sentences'
 import t from 'tap'
 import { exitCodes } from '../src/exit-codes.ts'

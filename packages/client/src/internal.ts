@@ -9,40 +9,53 @@ export { lastMarkOf } from './last-mark.ts'
 export { collect, pagesOf, type Reader } from './lists.ts'
 export { endLostSession } from './lost-session-closer.ts'
 export { checkEncodable } from './operations.ts'
-export { valueIn } from './reconcile/cells.ts'
+export { looseCode, type Spec, valueIn } from './reconcile/cells.ts'
 export {
-  type CounterName,
-  listCountersOf,
-  listNamespaces,
-} from './reconcile/counter-keys.ts'
-export { findSequence } from './reconcile/find-sequence.ts'
-export { codesIn } from './reconcile/known-codes.ts'
+  type Compared,
+  type CounterState,
+  compare,
+  divider,
+  type Gap,
+  type Range,
+} from './reconcile/compare.ts'
+export { COMMIT_UNPROVEN, DOUBT_AGE_MS, hasLossSince, verdictOf } from './reconcile/doubts.ts'
+export { ReconcileError } from './reconcile/error.ts'
 export type { ListFit } from './reconcile/list-fit.ts'
+export { endsWithCounters, hasGuessedState } from './reconcile/list-fit.ts'
+export { endsOf, ListedRanges } from './reconcile/listed-range.ts'
 export { copyOf, DOCUMENT_SIZE, documentsMax } from './reconcile/memory.ts'
+export { reportDocumented } from './reconcile/missing-rows.ts'
+export { hasDocument, type Pile, stateOf } from './reconcile/pile.ts'
+export {
+  ALL,
+  beginningOf,
+  clipped,
+  END,
+  joined,
+  largest,
+  OPEN_AT_START_MAX,
+  overlap,
+  rangesOf,
+  single,
+  sizeOf,
+  without,
+} from './reconcile/ranges.ts'
+export { ClusterReader, type Counter, type Doubt } from './reconcile/read-cluster.ts'
 export { type Database, hasLostCommits, readDatabases } from './reconcile/read-databases.ts'
-export { reconcileIfFitting } from './reconcile/reconcile.ts'
-export { passing } from './reconcile/release.ts'
-export { SequenceNames } from './reconcile/removed.ts'
-export { applySettlement } from './reconcile/settle/apply.ts'
-export { applyToCounter } from './reconcile/settle/apply-counter.ts'
-export { hasRows } from './reconcile/settle/check-list.ts'
-export { readDocuments } from './reconcile/settle/documents.ts'
-export { whenIdle } from './reconcile/settle/evidence.ts'
-export { gatherFacts } from './reconcile/settle/gather.ts'
-export { namespacesInUse } from './reconcile/settle/in-use.ts'
-export { invoiceCounters } from './reconcile/settle/invoice-counters.ts'
-export { planSettlement, planTables } from './reconcile/settle/plan.ts'
-export { fitOfPlan } from './reconcile/settle/plan-fit.ts'
-export { UNATTENDED } from './reconcile/settle/plan-last.ts'
-export { countersIn, type NumberTables, type Remaining, withTables } from './reconcile/settle/table-files.ts'
-export type {
-  Answers,
-  Line,
-  Question,
-  SettlementFacts,
-  SettlementPlan,
-  SortedDocuments,
-  Step,
-} from './reconcile/settle/types.ts'
-export { gatherWhenCounted } from './reconcile/settle/when-counted.ts'
-export { DATABASE_BEHIND, type Requester } from './reconcile/types.ts'
+export { earlierThan, openSorter, reconcileIfFitting } from './reconcile/reconcile.ts'
+export type { Span } from './reconcile/record.ts'
+export { type Author, attempt, CounterRepair, passing } from './reconcile/release.ts'
+export { SeriesFilter } from './reconcile/series.ts'
+export { type CounterDocuments, PERIOD, Sorter, scopeKey, textOf } from './reconcile/sorter.ts'
+export { type Meaning, meanings, type NumberState, taxStatusOf } from './reconcile/states.ts'
+export {
+  DATABASE_BEHIND,
+  type DocumentNumber,
+  type ListPart,
+  type OldDoubt,
+  REPAIR_OWNER,
+  type ReconcileOptions,
+  type Requester,
+  type Scope,
+} from './reconcile/types.ts'
+export { VoidedNumbers } from './reconcile/voided.ts'

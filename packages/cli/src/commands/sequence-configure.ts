@@ -1,5 +1,5 @@
-import { findSequence } from '@tranca/client/internal'
 import { periodPartsIn } from '@tranca/protocol/internal'
+import { findSequence } from '@tranca/settlement'
 import { printable } from '@tranca/tool'
 import type { Command } from 'commander'
 import { type Kit, leaf } from '../command-kit.ts'

@@ -1,5 +1,6 @@
 import { randomInt } from 'node:crypto'
-import { type Dialect, dialects, whenIdle } from '@tranca/client/internal'
+import { type Dialect, dialects } from '@tranca/client/internal'
+import { whenIdle } from '@tranca/settlement'
 import { printable } from '@tranca/tool'
 import type { Command } from 'commander'
 import { type Kit, leaf } from '../command-kit.ts'

@@ -1,5 +1,5 @@
 import { collect, pagesOf } from '@tranca/client/internal'
-import type { GapSeen } from '@tranca/client/inutnfe'
+import type { GapSeen } from '@tranca/settlement/inutnfe'
 import { confirm } from '../confirm.ts'
 import type { Context } from '../context.ts'
 import type { ScopeOptions } from './sequence-options.ts'

@@ -2,6 +2,8 @@ import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { ResultOf } from '@tranca/client'
 import { pagesOf } from '@tranca/client/internal'
+import { plainCnpj } from '@tranca/license-key/cnpj'
+import { gapReasonText } from '@tranca/messages/internal'
 import {
   checkIssuer,
   type Declaration,
@@ -10,9 +12,7 @@ import {
   type GapSeen,
   stateCode,
   xmlOf,
-} from '@tranca/client/inutnfe'
-import { plainCnpj } from '@tranca/license-key/cnpj'
-import { gapReasonText } from '@tranca/messages/internal'
+} from '@tranca/settlement/inutnfe'
 import { formatCsv } from '@tranca/tool'
 import type { Command } from 'commander'
 import { type Kit, leaf } from '../command-kit.ts'

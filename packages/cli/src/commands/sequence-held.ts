@@ -12,7 +12,7 @@ import {
   UNATTENDED,
   whenIdle,
   withTables,
-} from '@tranca/client/internal'
+} from '@tranca/settlement'
 import { printable } from '@tranca/tool'
 import { yesOrNo } from '../confirm.ts'
 import type { Context } from '../context.ts'

@@ -1,10 +1,10 @@
 import type { RequestOf } from '@tranca/client'
-import { rangesOf } from '@tranca/client/site'
 import type { Command } from 'commander'
 import { type Kit, leaf } from '../command-kit.ts'
 import type { Context } from '../context.ts'
 import { complaint } from '../errors.ts'
 import { warnGiven } from '../given-options.ts'
+import { rangesOf } from '../site/numbers.ts'
 import {
   type DefinitionOptions,
   definitionOf,

@@ -1,13 +1,7 @@
 import type { ListPart, Reconciliation } from '@tranca/client'
-import {
-  codesIn,
-  DATABASE_BEHIND,
-  documentsMax,
-  hasRows,
-  type Requester,
-  reconcileIfFitting,
-} from '@tranca/client/internal'
+import { DATABASE_BEHIND, documentsMax, type Requester, reconcileIfFitting } from '@tranca/client/internal'
 import { reconcileProblem, settlementText } from '@tranca/messages'
+import { codesIn, hasRows } from '@tranca/settlement'
 import { printable } from '@tranca/tool'
 import { shellWord } from '@tranca/tool/sentences'
 import type { Command } from 'commander'

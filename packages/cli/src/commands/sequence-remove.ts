@@ -1,4 +1,4 @@
-import { whenIdle } from '@tranca/client/internal'
+import { whenIdle } from '@tranca/settlement'
 import type { Screen } from '@tranca/tool/internal/fold'
 import type { Command } from 'commander'
 import { group, type Kit, leaf } from '../command-kit.ts'

@@ -1,5 +1,5 @@
 import type { Session } from '@tranca/client'
-import { whenIdle } from '@tranca/client/internal'
+import { whenIdle } from '@tranca/settlement'
 import { printable } from '@tranca/tool'
 import { confirm } from '../confirm.ts'
 import type { Context } from '../context.ts'

@@ -1,4 +1,5 @@
 import { existsSync } from 'node:fs'
+import type { Reader } from '@tranca/client/internal'
 import {
   type Answers,
   applySettlement,
@@ -10,14 +11,13 @@ import {
   listNamespaces,
   namespacesInUse,
   planSettlement,
-  type Reader,
   readDocuments,
   type SettlementFacts,
   type SettlementPlan,
   type Step,
   UNATTENDED,
   whenIdle,
-} from '@tranca/client/internal'
+} from '@tranca/settlement'
 import { printable } from '@tranca/tool'
 import { type Sentence, shellWord } from '@tranca/tool/sentences'
 import { yesOrNo } from '../confirm.ts'

@@ -1,11 +1,11 @@
 import { type Admin, type Cause, connect, type Session, TrancaError } from '@tranca/client'
-import { type Looked, SiteAgent } from '@tranca/client/site'
 import type { Command } from 'commander'
 import { type Kit, type LeafSpec, leaf } from '../command-kit.ts'
 import type { Context } from '../context.ts'
 import { formatDuration } from '../durations.ts'
 import { CliError } from '../errors.ts'
 import { warnGiven } from '../given-options.ts'
+import { type Looked, SiteAgent } from '../site/agent.ts'
 import { Pace } from '../site/pace.ts'
 import {
   type CenterOptions,

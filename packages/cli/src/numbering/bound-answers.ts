@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto'
-import type { Question } from '@tranca/client/internal'
+import type { Question } from '@tranca/settlement'
 
 // A yes to some questions makes gaps of the numbers that they show. A later run may find other numbers, so the printed
 // command binds such an answer to them: `gone.1f3a9c07=yes`. Without the digest, an answer holds for any numbers.

@@ -1,4 +1,4 @@
-import type { Line } from '@tranca/client/internal'
+import type { Line } from '@tranca/settlement'
 import { printable } from '@tranca/tool'
 import { shellWord } from '@tranca/tool/sentences'
 import type { Context } from '../context.ts'

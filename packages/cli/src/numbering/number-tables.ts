@@ -1,4 +1,5 @@
-import { copyOf, documentsMax, type NumberTables } from '@tranca/client/internal'
+import { copyOf, documentsMax } from '@tranca/client/internal'
+import type { NumberTables } from '@tranca/settlement'
 import { printable } from '@tranca/tool'
 import type { QueryRow } from '@tranca/tool/internal'
 import type { Context } from '../context.ts'

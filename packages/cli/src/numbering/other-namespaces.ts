@@ -1,6 +1,6 @@
 import { RefusedError, TrancaError } from '@tranca/client'
 import type { Reader } from '@tranca/client/internal'
-import { findSequence, listNamespaces } from '@tranca/client/internal'
+import { findSequence, listNamespaces } from '@tranca/settlement'
 import { printable } from '@tranca/tool'
 import type { Context } from '../context.ts'
 import { CliError } from '../errors.ts'

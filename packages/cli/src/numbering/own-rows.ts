@@ -1,5 +1,6 @@
-import { listCountersOf, passing, type Requester, SequenceNames } from '@tranca/client/internal'
+import { passing, type Requester } from '@tranca/client/internal'
 import { limits } from '@tranca/protocol'
+import { listCountersOf, SequenceNames } from '@tranca/settlement'
 import type { DocumentRow } from '@tranca/tool/internal'
 import type { DocumentFiles } from './documents.ts'
 

@@ -1,11 +1,11 @@
+import { type SettlementLine, settlementText } from '@tranca/messages'
 import {
   type Answers,
   planSettlement,
   type Question,
   type SettlementFacts,
   type SettlementPlan,
-} from '@tranca/client/internal'
-import { type SettlementLine, settlementText } from '@tranca/messages'
+} from '@tranca/settlement'
 import { printable } from '@tranca/tool'
 import { shellWord } from '@tranca/tool/sentences'
 import { yesOrNo } from '../confirm.ts'

@@ -1,5 +1,6 @@
 import { ClosedError, type Session, SessionLostError } from '@tranca/client'
-import { collect, findSequence, type Reader } from '@tranca/client/internal'
+import { collect, type Reader } from '@tranca/client/internal'
+import { findSequence } from '@tranca/settlement'
 import { printable } from '@tranca/tool'
 import { readText } from '@tranca/tool/saved-file'
 import { TABLE_LIMITS } from '@tranca/tool/saved-text'

@@ -3,7 +3,6 @@ import { branchOf, ListedRanges } from './listed-range.ts'
 import { clipped } from './ranges.ts'
 import type { Outcome } from './read-cluster.ts'
 import { type CounterResult, record } from './record.ts'
-import { groupBy } from './settle/names.ts'
 import type { CounterDocuments } from './sorter.ts'
 import type { ListPart, ReconcileOptions, Requester } from './types.ts'
 
@@ -62,7 +61,7 @@ export async function recordRanges(
   ranges: ListedRanges,
 ): Promise<number> {
   let kept = 0
-  for (const own of groupBy(results, ({ counter }) => branchOf(counter.scope)).values()) {
+  for (const own of Map.groupBy(results, ({ counter }) => branchOf(counter.scope)).values()) {
     const { scope } = own[0]!.counter
     const within = ranges.spanOf(scope)
     if (within === undefined) continue

@@ -1,6 +1,7 @@
 import { wallNow } from '../real-time.ts'
 import type { Spec } from './cells.ts'
 import type { Fault, Rules } from './compare.ts'
+import { DOUBT_AGE_MS, hasLossSince, verdictOf } from './doubts.ts'
 import { quoted, ReconcileError } from './error.ts'
 import { endsWithCounters, hasGuessedState, type ListFit } from './list-fit.ts'
 import { MissingNumbers } from './missing-rows.ts'
@@ -10,7 +11,6 @@ import { END, single, without } from './ranges.ts'
 import { ClusterReader, type Counter, type Outcome } from './read-cluster.ts'
 import { type CounterResult, record, spanCompared } from './record.ts'
 import { attempt, CounterRepair, isRepairable } from './release.ts'
-import { DOUBT_AGE_MS, hasLossSince, verdictOf } from './settle/plan-doubts.ts'
 import { type CounterDocuments, Sorter, scopeKey } from './sorter.ts'
 import {
   DATABASE_BEHIND,

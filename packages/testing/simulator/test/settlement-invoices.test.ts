@@ -5,7 +5,7 @@
 import { deepStrictEqual, equal, ok } from 'node:assert/strict'
 import { Readable } from 'node:stream'
 import { reconcile } from '@tranca/client'
-import { applySettlement, gatherFacts, planSettlement, readDocuments } from '@tranca/client/internal'
+import { applySettlement, gatherFacts, planSettlement, readDocuments } from '@tranca/settlement'
 import { Random } from '@tranca/tool'
 import { DocumentList } from '@tranca/tool/internal'
 import { testSeed } from '@tranca/tool/random'

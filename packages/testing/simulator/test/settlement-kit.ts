@@ -1,16 +1,16 @@
 // An ERP with its databases, a real ledger, and a clerk who settles its numbers. Nothing here has a process or a socket.
 import { RefusedError } from '@tranca/client'
+import type { Requester } from '@tranca/client/internal'
+import { Ledger, type Result, restored } from '@tranca/ledger'
+import { featureLevel, levelOf, operations, type ResultOf } from '@tranca/protocol'
 import {
   type Answers,
   applySettlement,
   gatherFacts,
   type Line,
   planSettlement,
-  type Requester,
   readDocuments,
-} from '@tranca/client/internal'
-import { Ledger, type Result, restored } from '@tranca/ledger'
-import { featureLevel, levelOf, operations, type ResultOf } from '@tranca/protocol'
+} from '@tranca/settlement'
 
 export interface Document {
   readonly sequence: string

@@ -2,7 +2,7 @@
 // used in the daily comparison with the counter (reconciliation), and to correct the counter after the restore of a
 // backup (settlement).
 import { type DocumentNumber, type ReconcileOptions, reconcile } from '@tranca/client'
-import { applySettlement } from '@tranca/client/internal'
+import { applySettlement } from '@tranca/settlement'
 import t from 'tap'
 import { brief, Company, SURE } from './settlement-kit.ts'
 

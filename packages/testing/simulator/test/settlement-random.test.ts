@@ -1,7 +1,7 @@
 // Seeded incidents, wrong lists and interruptions. The judge is the log of all documents that were ever stored.
 
 import { deepStrictEqual, equal, ok } from 'node:assert/strict'
-import { planSettlement } from '@tranca/client/internal'
+import { planSettlement } from '@tranca/settlement'
 import { Random } from '@tranca/tool'
 import { testSeed } from '@tranca/tool/random'
 import t from 'tap'

@@ -11,7 +11,7 @@ import {
   planTables,
   type Question,
   withTables,
-} from '@tranca/client/internal'
+} from '@tranca/settlement'
 import { Random } from '@tranca/tool'
 import { testSeed } from '@tranca/tool/random'
 import t from 'tap'

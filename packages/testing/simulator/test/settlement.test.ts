@@ -1,5 +1,5 @@
 // The plan that puts numbers right, against a real ledger. Each refusal of a list has its innocent twin beside it.
-import { applySettlement, UNATTENDED } from '@tranca/client/internal'
+import { applySettlement, UNATTENDED } from '@tranca/settlement'
 import t from 'tap'
 import { brief, Company, type Draw, SURE } from './settlement-kit.ts'
 

@@ -3,11 +3,11 @@
 // More seeds: TRANCA_SEEDS=1..500 node packages/testing/simulator/dist/test/sites.test.js
 
 import { type Admin, connect, openAdmin, RefusedError, type Session, TrancaError } from '@tranca/client'
-import { SiteAgent } from '@tranca/client/site'
 import { publicKeyOfPem } from '@tranca/license-key/activation'
 import type { Random } from '@tranca/tool'
 import { testSeeds } from '@tranca/tool/random'
 import t from 'tap'
+import { SiteAgent } from 'tranca/internal/site-agent'
 import type { Checker } from '../src/check/checker.ts'
 import { Panel } from '../src/check/panel.ts'
 import { Cluster } from '../src/cluster/cluster.ts'

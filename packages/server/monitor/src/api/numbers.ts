@@ -1,5 +1,5 @@
 import type { ResultOf } from '@tranca/client'
-import type { SettlementPlan } from '@tranca/client/internal'
+import type { SettlementPlan } from '@tranca/settlement'
 import type { Counter, Doubt, Gap, ShownCounter } from '../server/names.ts'
 import type { LastNumber } from './settlement.ts'
 

@@ -1,4 +1,4 @@
-import type { SettlementPlan } from '@tranca/client/internal'
+import type { SettlementPlan } from '@tranca/settlement'
 import type { ColumnChoices, WordState } from '@tranca/tool/internal'
 
 export const uploadLimits = {

@@ -1,7 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { connect, RefusedError, type Session } from '@tranca/client'
-import { SiteAgent } from '@tranca/client/site'
 import { until } from '@tranca/tool/until'
+import { SiteAgent } from 'tranca/internal/site-agent'
 import { DrillError } from '../errors.ts'
 import { command } from '../network/command.ts'
 import { HostNetwork } from '../network/hosts.ts'

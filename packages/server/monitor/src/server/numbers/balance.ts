@@ -1,5 +1,6 @@
-import { countBetween, type SettlementPlan } from '@tranca/client/internal'
+import { countBetween } from '@tranca/client/internal'
 import { isOpenGap } from '@tranca/health/internal/gap-filing'
+import type { SettlementPlan } from '@tranca/settlement'
 import type { Balance, CounterRow } from '../../api/numbers.ts'
 import type { Gap, ShownCounter } from '../names.ts'
 import { counterKey } from './open-rows.ts'

@@ -1,12 +1,12 @@
 import { ReconcileError } from '@tranca/client'
+import type { Requester } from '@tranca/client/internal'
 import {
   type Answers,
   codesIn,
   invoiceCounters,
-  type Requester,
   readDocuments,
   type SortedDocuments,
-} from '@tranca/client/internal'
+} from '@tranca/settlement'
 import {
   type ColumnChoices,
   columnText,

@@ -1,5 +1,6 @@
-import { DATABASE_BEHIND, type SettlementPlan } from '@tranca/client/internal'
+import { DATABASE_BEHIND } from '@tranca/client/internal'
 import { dueMs, isOpenGap, isToFile } from '@tranca/health/internal/gap-filing'
+import type { SettlementPlan } from '@tranca/settlement'
 import type { Listing } from '@tranca/web/server'
 import type { OpenRow } from '../../api/numbers.ts'
 import type { Doubt, Gap } from '../names.ts'

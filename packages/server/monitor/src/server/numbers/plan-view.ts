@@ -1,5 +1,5 @@
-import type { SettlementPlan } from '@tranca/client/internal'
 import { settlementText } from '@tranca/messages'
+import type { SettlementPlan } from '@tranca/settlement'
 import type { Language } from '@tranca/web'
 import type { LastNumber, Lines, PlanView, Unsent } from '../../api/settlement.ts'
 

@@ -1,11 +1,11 @@
+import type { Requester } from '@tranca/client/internal'
 import {
   type Answers,
   applySettlement,
   gatherWhenCounted,
   planSettlement,
-  type Requester,
   type SortedDocuments,
-} from '@tranca/client/internal'
+} from '@tranca/settlement'
 import type { DocumentList } from '@tranca/tool/internal'
 import type { Language } from '@tranca/web'
 import {

@@ -1,13 +1,13 @@
 import type { Admin } from '@tranca/client'
+import type { Requester } from '@tranca/client/internal'
 import {
   gatherFacts,
   listNamespaces,
   namespacesInUse,
   planSettlement,
-  type Requester,
   type SettlementFacts,
   type SettlementPlan,
-} from '@tranca/client/internal'
+} from '@tranca/settlement'
 import type { CounterRow, NamespaceSummary, OpenRow } from '../../api/numbers.ts'
 import {
   allCounters,

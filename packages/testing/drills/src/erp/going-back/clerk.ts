@@ -1,7 +1,7 @@
 // The one procedure with which each fault ends.
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import type { Answers, SettlementPlan } from '@tranca/client/internal'
+import type { Answers, SettlementPlan } from '@tranca/settlement'
 import { DrillError } from '../../errors.ts'
 import type { Rig } from '../../rig.ts'
 import { trancaEnd } from '../../tranca-command.ts'

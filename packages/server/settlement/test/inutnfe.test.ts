@@ -1,0 +1,134 @@
+// Needs: xmllint
+import { spawnSync } from 'node:child_process'
+import { fileURLToPath } from 'node:url'
+import { isCnpj, plainCnpj } from '@tranca/license-key/cnpj'
+import t from 'tap'
+import {
+  checkIssuer,
+  declarationsOf,
+  type GapSeen,
+  type Issuer,
+  stateCode,
+  xmlOf,
+} from '../src/inutnfe/index.ts'
+
+const issuer: Issuer = { uf: 35, cnpj: '12ABC34501DE35', model: 55, series: 1, environment: 'production' }
+const reason = 'printer failure, numbers not used'
+const november = Date.UTC(2026, 10, 21, 15)
+
+function gap(id: number, from: number, to = from, more: Partial<GapSeen> = {}): GapSeen {
+  const [first, last] = [from, to].map((number) => String(number).padStart(9, '0')) as [string, string]
+  const who = { session: 1, client: 'erp', owner: 'fiscal' }
+  const scope = { company: '01', branch: '0101', period: '' }
+  const record = { name: 'nf', scope, from: first, to: last, count: to - from + 1, kind: 'declared' as const }
+  return { ...record, reason, ...who, wallMs: november, id, ...more }
+}
+const ranges = (gaps: readonly GapSeen[], max = 1_000) =>
+  declarationsOf(gaps, issuer, { max }).map(({ from, to, gaps: ids }) => [from, to, ids])
+
+t.test('the check digits of a CNPJ, with letters and without', async (t) => {
+  for (const good of ['12ABC34501DE35', '11222333000181', '00000000000191']) t.ok(isCnpj(good), good)
+  const bad = [
+    '12ABC34501DE36',
+    '12ABC34501DE53',
+    '11222333000182',
+    '12abc34501de35',
+    '11111111111111',
+    '1122233300018',
+    '',
+  ]
+  for (const text of bad) t.notOk(isCnpj(text), text)
+  t.equal(plainCnpj('12.abc.345/01de-35'), '12ABC34501DE35', 'as people write it')
+})
+
+t.test('neighbors are declared together, and long ranges are cut', async (t) => {
+  t.same(ranges([gap(3, 8), gap(1, 5, 6), gap(2, 7)]), [[5, 8, [1, 2, 3]]])
+  t.same(ranges([gap(1, 5), gap(2, 7)]), [
+    [5, 5, [1]],
+    [7, 7, [2]],
+  ])
+  t.same(ranges([gap(1, 5), gap(2, 6, 6, { reason: `${reason} either` })]).length, 2, 'another reason')
+  t.same(ranges([gap(1, 5), gap(2, 6, 6, { wallMs: Date.UTC(2027, 0, 1, 3) })]).length, 2, 'another year')
+  t.same(ranges([gap(1, 1, 1_500), gap(2, 1_501, 2_500)]), [
+    [1, 1_000, [1]],
+    [1_001, 2_000, [1, 2]],
+    [2_001, 2_500, [2]],
+  ])
+})
+
+t.test('the year is that of Brazil', async (t) => {
+  const years = [Date.UTC(2027, 0, 1, 2, 59), Date.UTC(2027, 0, 1, 3)].map((wallMs) => {
+    return declarationsOf([gap(1, 5, 5, { wallMs })], issuer, { max: 1 })[0]!.year
+  })
+  t.same(years, [2026, 2027])
+})
+
+t.test('what the authority would refuse is refused before, with the gap', async (t) => {
+  const declare = (one: GapSeen, text?: string) => () =>
+    declarationsOf([one], issuer, { max: 9, reason: text })
+  t.throws(declare(gap(1, 5, 5, { reason: 'in the table' })), {
+    code: 'invalid',
+    rule: 'reason',
+    values: { gap: '000000005..000000005', value: 'in the table', length: 12 },
+  })
+  t.doesNotThrow(declare(gap(1, 5, 5, { reason: 'in the table' }), 'numbers were skipped by mistake'))
+  t.throws(declare(gap(1, 5, 5, { reason: 'skipped \u2013 the printer failed' })), {
+    code: 'invalid',
+    rule: 'character',
+    values: { value: '\u2013' },
+  })
+  t.throws(declare(gap(1, 5, 5, { reason: 'x'.repeat(256) })), {
+    code: 'invalid',
+    rule: 'reason',
+    values: { length: 256 },
+  })
+  t.throws(declare(gap(1, 5, 5, { from: '00A', to: '00B' })), { code: 'invalid', rule: 'number' })
+  t.throws(declare(gap(1, 0)), { code: 'invalid', rule: 'number' })
+  for (const wrong of [{ cnpj: '12ABC34501DE36' }, { model: 57 }, { series: 1_000 }]) {
+    t.throws(
+      () => checkIssuer({ ...issuer, ...wrong }),
+      { code: 'invalid', rule: Object.keys(wrong)[0] },
+      JSON.stringify(wrong),
+    )
+  }
+})
+
+t.test('one declaration never has the gaps of two branches: each has its own tax id', async (t) => {
+  const other = gap(2, 6, 6, { scope: { company: '01', branch: '0102', period: '' } })
+  t.throws(() => ranges([gap(1, 5), other]), {
+    code: 'invalid',
+    rule: 'branches',
+    values: { count: 2, some: /'01' \/ '0102'/ },
+  })
+})
+
+t.test('a state is named by its letters or its code', async (t) => {
+  t.same(['35', 'SP', ' df '].map(stateCode), [35, 35, 53])
+  for (const wrong of ['34', 'XX', '', '3.5e1x', 'constructor'])
+    t.throws(() => stateCode(wrong), { code: 'invalid', rule: 'state' }, wrong)
+})
+
+const hasXmllint = spawnSync('xmllint', ['--version']).status === 0
+const schema = fileURLToPath(new URL('../../testdata/inutnfe-4.00.xsd', import.meta.url))
+
+t.test('the XML fits the layout', { skip: hasXmllint ? false : 'xmllint is not installed' }, async (t) => {
+  const validate = (xml: string) => spawnSync('xmllint', ['--noout', '--schema', schema, '-'], { input: xml })
+  const nasty = gap(1, 5, 6, { reason: '  impressão <falhou> & "parou",\n série d\'água  ' })
+  const cases: [GapSeen, Issuer][] = [
+    [gap(1, 1, 999), issuer],
+    [nasty, { ...issuer, cnpj: '11222333000181', series: 0, environment: 'homologation' }],
+    [gap(1, 999_999_999), { ...issuer, model: 65, series: 999 }],
+  ]
+  for (const [one, from] of cases) {
+    const xml = xmlOf(declarationsOf([one], from, { max: 1_000 })[0]!)
+    const { status, stderr } = validate(xml)
+    t.equal(status, 0, `${stderr}${xml}`)
+  }
+  const [declaration] = declarationsOf([nasty], issuer, { max: 1_000 })
+  t.equal(declaration!.id, 'ID352612ABC34501DE3555001000000005000000006')
+  const text = spawnSync('xmllint', ['--xpath', 'string(//*[local-name()="xJust"])', '-'], {
+    input: xmlOf(declaration!),
+  })
+  t.equal(String(text.stdout).trim(), 'impressão <falhou> & "parou", série d\'água', 'as it was written')
+  t.not(validate(xmlOf({ ...declaration!, reason: 'too short' })).status, 0, 'the schema does look')
+})
