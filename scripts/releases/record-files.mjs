@@ -120,7 +120,7 @@ export async function recordCloneFile({ load, save }) {
 
 /** An emergency journal with every kind of line. @param {Release} release */
 export async function recordJournal({ load, save, work }) {
-  const journal = new (await load('client/src/index')).Journal(work, 'appserver-1')
+  const journal = new (await load('client/src/emergency/journal')).Journal(work, 'appserver-1')
   const lines = [
     { what: 'license', wanted: 'fiscal', user: 'ana', units: 2 },
     { what: 'lock', wanted: 'SA1000001' },

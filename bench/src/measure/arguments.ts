@@ -1,4 +1,4 @@
-import { parseAddress } from '@tranca/client'
+import { parseAddress } from '@tranca/client/internal'
 import { type PeerName, peerNames } from '@tranca/drills/peers/peer'
 import { number, readArguments, UsageError, wholeNumber } from '@tranca/tool'
 import { peerRows, rowsFor } from '../peers/rows.ts'

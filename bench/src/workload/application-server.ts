@@ -1,5 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises'
-import { connect, type Session, type AnyRequest as SessionRequest } from '@tranca/client'
+import { connect, type Session } from '@tranca/client'
+import type { AnyRequest as SessionRequest } from '@tranca/client/internal'
 import type {
   AnyRequest,
   Client,

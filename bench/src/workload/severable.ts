@@ -1,4 +1,5 @@
-import { type Transport, tcpTransport, type Wire } from '@tranca/client'
+import type { Transport, Wire } from '@tranca/client'
+import { tcpTransport } from '@tranca/client/internal'
 
 /**
  * A TCP connection that can be cut like the connection of a killed process. The other side sees that it is closed, and

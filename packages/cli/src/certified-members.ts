@@ -1,6 +1,7 @@
 import { isIPv6 } from 'node:net'
-import { isHost, parseAddress } from '@tranca/client'
+import { parseAddress } from '@tranca/client/internal'
 import type { Config } from '@tranca/node'
+import { isHost } from '@tranca/protocol'
 import { Sentence } from '@tranca/tool/sentences'
 import { complaint, usage } from './errors.ts'
 import { given } from './given-files.ts'

@@ -1,15 +1,6 @@
 import type { Clock, OperationName, Timer, Transport, Wire } from '@tranca/client'
-import {
-  DeadlineError,
-  openSession,
-  type RequestOf,
-  type ResultOf,
-  type Session,
-  systemClock,
-  systemRandom,
-  tcpTransport,
-  tlsTransport,
-} from '@tranca/client'
+import { DeadlineError, openSession, type RequestOf, type ResultOf, type Session } from '@tranca/client'
+import { systemClock, systemRandom, tcpTransport, tlsTransport } from '@tranca/client/internal'
 import type { Context } from './context.ts'
 import { CliError } from './errors.ts'
 import { type DetachedSession, type HeldThing, remember, replace } from './state-file.ts'

@@ -1,6 +1,7 @@
 import { randomBytes } from 'node:crypto'
 import { setTimeout as delay } from 'node:timers/promises'
-import { type RequestOf, wireLimits } from '@tranca/client'
+import type { RequestOf } from '@tranca/client'
+import { limits as wireLimits } from '@tranca/protocol'
 import type { Context } from './context.ts'
 
 const POLL_MS = 5

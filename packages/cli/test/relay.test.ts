@@ -8,8 +8,8 @@ import {
   type Session,
   type TlsOptions,
   type Transport,
-  tlsTransport,
 } from '@tranca/client'
+import { tlsTransport } from '@tranca/client/internal'
 import t from 'tap'
 import { until } from './kit.ts'
 import { SecureCluster } from './secure-kit.ts'

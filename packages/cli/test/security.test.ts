@@ -7,15 +7,8 @@ import { join } from 'node:path'
 import { type ConnectionOptions, connect as connectTls, createServer } from 'node:tls'
 import { fileURLToPath } from 'node:url'
 import { Authority, makeAuthority } from '@tranca/certificates/authority'
-import {
-  connect,
-  openAdmin,
-  parseAddress,
-  type RefusedError,
-  TrancaError,
-  type Transport,
-  tlsTransport,
-} from '@tranca/client'
+import { connect, openAdmin, type RefusedError, TrancaError, type Transport } from '@tranca/client'
+import { parseAddress, tlsTransport } from '@tranca/client/internal'
 import t from 'tap'
 import { run } from '../src/run.ts'
 import { memoryIo, startProcess, tranca, trancaJson, until } from './kit.ts'

@@ -1,4 +1,5 @@
-import { type Admin, ConnectionError, RefusedError, type Session, wireLimits } from '@tranca/client'
+import { type Admin, ConnectionError, RefusedError, type Session } from '@tranca/client'
+import { limits as wireLimits } from '@tranca/protocol'
 import t from 'tap'
 import { SiteAgent } from '../src/site/agent.ts'
 

@@ -9,25 +9,21 @@
 
 import './disposal.ts'
 
-export { featureLevel, isHost, isLoopback, readAddress } from '@tranca/protocol'
+export type { Cause } from '@tranca/protocol'
 export {
   Admin,
   type AdminOperationName,
   type AdminOptions,
-  type DetachedSession,
-  type NodeHealth,
   type NodeReport,
   type NodeStatus,
 } from './admin.ts'
-export type { Principal } from './ask.ts'
 export type { Borrowed, BorrowOptions } from './borrow.ts'
 export type { AllHeld, Bundle, BundlePart, HeldOf } from './bundle.ts'
-export type { Caller, CallOptions } from './caller.ts'
-export { type Clock, systemClock, type Timer } from './clock.ts'
+export type { CallOptions } from './caller.ts'
+export type { Clock, Timer } from './clock.ts'
 export type { Code } from './code.ts'
 export { connect, openAdmin, openSession, withSession } from './connect.ts'
 export { Connector, type ConnectorEvents, type ConnectorOptions } from './connector.ts'
-export { type Cause, personRoles, type Role, roles, wireLimits } from './contract.ts'
 export { type Cores, countCores, processorFeature } from './cores.ts'
 export type { Adapter } from './database/adapter.ts'
 export { checkDatabase } from './database/check.ts'
@@ -47,11 +43,7 @@ export { drawInTypeOrm, drawManyInTypeOrm, type TypeOrmHandle } from './database
 export type * from './doubles.ts'
 export type { EmergencyEvents, EmergencyOptions } from './emergency/emergency.ts'
 export type { EmergencyDatabaseOptions } from './emergency/emergency-database.ts'
-export { findEmergency } from './emergency/emergency-file.ts'
-export { type EmergencyNumber, Journal, markSettled, unsettledJournals } from './emergency/journal.ts'
-export { Memory } from './emergency/memory.ts'
-export { EmergencyMode } from './emergency/mode.ts'
-export { settleUse } from './emergency/use.ts'
+export type { EmergencyNumber } from './emergency/journal.ts'
 export { type EmptyNamespaceOptions, emptyNamespace, type TestNamespace } from './empty-namespace.ts'
 export {
   AbortedError,
@@ -83,17 +75,16 @@ export type {
   Returned,
   Wanted,
 } from './license.ts'
-export { defaultLimits, type Limits } from './limits.ts'
-export type { Behalf, LeaderHint } from './link.ts'
+export type { Limits } from './limits.ts'
+export type { LeaderHint } from './link.ts'
 export type { Lock, LockOptions } from './lock.ts'
 export type { AcquireLeaseOptions, LockLease, LockLeaseOptions } from './lock-lease.ts'
-export { needing } from './needing.ts'
-export type { AnyRequest, OperationName, RequestOf, ResultOf } from './operations.ts'
+export type { OperationName, RequestOf, ResultOf } from './operations.ts'
 export type { ConnectOptions, SessionOptions } from './options.ts'
 export { Owner } from './owner.ts'
-export { type Random, systemRandom } from './random.ts'
+export type { Random } from './random.ts'
 export * from './reconcile/index.ts'
-export { type NameScope, scopedName } from './scoped-name.ts'
+export type { NameScope } from './scoped-name.ts'
 export type { Seat, SeatGrant, SeatOptions } from './seat.ts'
 export type { AcquireOptions, Permits, Semaphore } from './semaphore.ts'
 export type {
@@ -108,14 +99,7 @@ export type {
 export type { Session } from './session.ts'
 export type { SessionEvents, SessionStatus, Taken } from './session-events.ts'
 export type { TaskLock, WithLockOptions } from './task-locker.ts'
-export { type TlsOptions, tlsTransport } from './tls-transport.ts'
+export type { TlsOptions } from './tls-transport.ts'
 export type { Tracer } from './tracing.ts'
-export {
-  defaultPort,
-  parseAddress,
-  type Transport,
-  tcpTransport,
-  type Wire,
-  type WireHandlers,
-} from './transport.ts'
+export type { Transport, Wire, WireHandlers } from './transport.ts'
 export type { Watch, WatchOptions } from './watch.ts'

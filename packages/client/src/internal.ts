@@ -1,14 +1,28 @@
 // The exports of this file are only for the other packages of this project. They may change with any release.
 
 export { countBetween, prefixOf } from '@tranca/protocol/internal'
+export type { DetachedSession, NodeHealth } from './admin.ts'
+export type { Principal } from './ask.ts'
+export type { Caller } from './caller.ts'
+export { systemClock } from './clock.ts'
 export { type Dialect, dialects, sessionSqlOf } from './database/dialects.ts'
 export { errorCodes } from './database/driver-errors.ts'
 export { mistakeTexts } from './database/mistake-texts.ts'
+export { findEmergency } from './emergency/emergency-file.ts'
+export { Journal, markSettled, unsettledJournals } from './emergency/journal.ts'
 export { LocalSeats } from './emergency/local-seats.ts'
+export { Memory } from './emergency/memory.ts'
+export { EmergencyMode } from './emergency/mode.ts'
+export { settleUse } from './emergency/use.ts'
 export { lastMarkOf } from './last-mark.ts'
+export { defaultLimits } from './limits.ts'
+export type { Behalf } from './link.ts'
 export { collect, pagesOf, type Reader } from './lists.ts'
 export { endLostSession } from './lost-session-closer.ts'
+export { needing } from './needing.ts'
+export type { AnyRequest } from './operations.ts'
 export { checkEncodable } from './operations.ts'
+export { systemRandom } from './random.ts'
 export { looseCode, type Spec, valueIn } from './reconcile/cells.ts'
 export {
   type Compared,
@@ -59,3 +73,6 @@ export {
   type Scope,
 } from './reconcile/types.ts'
 export { VoidedNumbers } from './reconcile/voided.ts'
+export { scopedName } from './scoped-name.ts'
+export { tlsTransport } from './tls-transport.ts'
+export { defaultPort, parseAddress, tcpTransport } from './transport.ts'

@@ -5,7 +5,8 @@ import { formatKeyFile, generateKeyPair, signKey } from '@tranca/license-key'
 import t from 'tap'
 import { EmergencyAwareGrant } from '../src/emergency/emergency-aware-grant.ts'
 import { Journal, markSettled, readLines, unsettledJournals } from '../src/emergency/journal.ts'
-import { Connector, connect, type RequestOf, type Session, settleUse } from '../src/index.ts'
+import { Connector, connect, type RequestOf, type Session } from '../src/index.ts'
+import { settleUse } from '../src/internal.ts'
 import { fakeCluster } from './fake-cluster.ts'
 
 const HOUR_MS = 3_600_000

@@ -11,7 +11,8 @@ import {
   Writer,
 } from '@tranca/protocol'
 import t, { type Test } from 'tap'
-import { BadAnswerError, connect, DeadlineError, openAdmin, systemClock, TrancaError } from '../src/index.ts'
+import { BadAnswerError, connect, DeadlineError, openAdmin, TrancaError } from '../src/index.ts'
+import { systemClock } from '../src/internal.ts'
 import { FakeCluster } from './fake-cluster.ts'
 import { serve } from './served.ts'
 

@@ -1,6 +1,7 @@
 import { decodeRequest, encodeOk, encodePing, FrameReader, operations, Writer } from '@tranca/protocol'
 import t from 'tap'
-import { ConnectionError, systemClock, type WireHandlers } from '../src/index.ts'
+import { ConnectionError, type WireHandlers } from '../src/index.ts'
+import { systemClock } from '../src/internal.ts'
 import { Link, type LinkOwner } from '../src/link.ts'
 
 const limits = { socketSizeMax: 1_000, unsentSizeMax: 10_000 }

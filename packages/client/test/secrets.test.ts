@@ -1,13 +1,7 @@
 import { readFileSync } from 'node:fs'
 import t from 'tap'
-import {
-  defaultLimits,
-  openAdmin,
-  systemClock,
-  type Transport,
-  tlsTransport,
-  type WireHandlers,
-} from '../src/index.ts'
+import { openAdmin, type Transport, type WireHandlers } from '../src/index.ts'
+import { defaultLimits, systemClock, tlsTransport } from '../src/internal.ts'
 import { Link, type LinkOwner } from '../src/link.ts'
 import { resolveConnectOptions } from '../src/options.ts'
 

@@ -1,5 +1,6 @@
 import t from 'tap'
-import { type Caller, InvalidRequestError, RefusedError } from '../src/index.ts'
+import { InvalidRequestError, RefusedError } from '../src/index.ts'
+import type { Caller } from '../src/internal.ts'
 import { Sequence } from '../src/sequence.ts'
 
 t.test('a number can be settled after a request that changed nothing', async (t) => {

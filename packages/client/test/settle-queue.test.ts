@@ -1,7 +1,7 @@
 // The numbers of dead processes get their turn while callers keep the queue full.
 import t from 'tap'
 import { SettleQueue } from '../src/database/settle-queue.ts'
-import { systemClock } from '../src/index.ts'
+import { systemClock } from '../src/internal.ts'
 import type { Reservation } from '../src/sequence.ts'
 
 const STATEMENT_MS = 5

@@ -1,5 +1,6 @@
 import t from 'tap'
-import { connect, openAdmin, parseAddress, systemClock } from '../src/index.ts'
+import { connect, openAdmin } from '../src/index.ts'
+import { parseAddress, systemClock } from '../src/internal.ts'
 import { FakeCluster } from './fake-cluster.ts'
 import { serve } from './served.ts'
 

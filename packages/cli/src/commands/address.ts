@@ -115,7 +115,7 @@ async function runCheck(context: Context, { config: file }: { config: string }):
   const { out, texts } = context
   const { addressPlace, loadConfig } = await import('@tranca/node')
   const { checkAddress } = await import('@tranca/virtual-address')
-  const { parseAddress } = await import('@tranca/client')
+  const { parseAddress } = await import('@tranca/client/internal')
   const { members, virtualAddress } = loadConfig(file)
   if (virtualAddress === undefined) {
     out.warn('say.addressNone', { file })

@@ -2,7 +2,7 @@ import { X509Certificate } from 'node:crypto'
 import { basename, join } from 'node:path'
 import { certificateFiles, type FilePair, writePair, writeWhole } from '@tranca/certificates'
 import type { CertifiedKey, Subject } from '@tranca/certificates/authority'
-import { wireLimits } from '@tranca/client'
+import { limits as wireLimits } from '@tranca/protocol'
 import type { Command } from 'commander'
 import {
   type CertifiedCluster,

@@ -1,4 +1,5 @@
-import { type RequestOf, wireLimits } from '@tranca/client'
+import type { RequestOf } from '@tranca/client'
+import { limits as wireLimits } from '@tranca/protocol'
 import type { Command } from 'commander'
 import { type Kit, leaf } from '../command-kit.ts'
 import { confirm } from '../confirm.ts'

@@ -1,6 +1,7 @@
 import { unlinkSync, writeFileSync } from 'node:fs'
-import { RefusedError, type Session, wireLimits } from '@tranca/client'
+import { RefusedError, type Session } from '@tranca/client'
 import { verifyBorrowToken } from '@tranca/license-key'
+import { limits as wireLimits } from '@tranca/protocol'
 import { MODE_SECRET, writeNewFile } from '@tranca/tool/internal/secret-file'
 import type { SentenceData } from '@tranca/tool/sentences'
 import type { Command } from 'commander'

@@ -1,4 +1,4 @@
-import { wireLimits } from '@tranca/client'
+import { limits as wireLimits } from '@tranca/protocol'
 import type { LeafSpec } from '../command-kit.ts'
 import { complaint } from '../errors.ts'
 import { wholeNumber } from '../numbers.ts'

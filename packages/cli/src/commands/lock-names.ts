@@ -1,4 +1,5 @@
-import { type NameScope, scopedName } from '@tranca/client'
+import type { NameScope } from '@tranca/client'
+import { scopedName } from '@tranca/client/internal'
 import type { Command } from 'commander'
 import { type Kit, type LeafSpec, leaf } from '../command-kit.ts'
 import type { Context } from '../context.ts'

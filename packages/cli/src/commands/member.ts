@@ -1,14 +1,8 @@
 import { setTimeout as delay } from 'node:timers/promises'
-import {
-  type Admin,
-  OutcomeUnknownError,
-  RefusedError,
-  type ResultOf,
-  readAddress,
-  wireLimits,
-} from '@tranca/client'
+import { type Admin, OutcomeUnknownError, RefusedError, type ResultOf } from '@tranca/client'
 import { checkBeforeStop, factsOf } from '@tranca/health'
 import { cutLines } from '@tranca/health/internal'
+import { readAddress, limits as wireLimits } from '@tranca/protocol'
 import type { Command } from 'commander'
 import { checkName } from '../certified-members.ts'
 import { group, type Kit, leaf } from '../command-kit.ts'

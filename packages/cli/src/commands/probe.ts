@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs'
 import { type ConnectionOptions, createSecureContext } from 'node:tls'
-import { parseAddress } from '@tranca/client'
+import { parseAddress } from '@tranca/client/internal'
 import { isStopped } from '@tranca/health'
 import { assessProbe } from '@tranca/health/internal'
 import {

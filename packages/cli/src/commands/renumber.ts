@@ -243,6 +243,6 @@ function namesIn(file: string, cluster: string): string[] {
 /** Only these commands load the node's code. */
 async function readers() {
   const { loadConfig, parseConfig } = await import('@tranca/node')
-  const { parseAddress } = await import('@tranca/client')
+  const { parseAddress } = await import('@tranca/client/internal')
   return { loadConfig, parseConfig, hostOf: (address: string) => parseAddress(address).host }
 }

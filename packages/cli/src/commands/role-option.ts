@@ -1,4 +1,4 @@
-import { type Role, roles } from '@tranca/client'
+import { type Role, roles } from '@tranca/protocol'
 import { complaint } from '../errors.ts'
 
 /** The value of `--role`. There is no default: the rights of a client must always be stated. */

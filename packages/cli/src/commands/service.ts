@@ -1,7 +1,7 @@
 import { existsSync, mkdirSync, readdirSync } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
 import { memberFiles } from '@tranca/certificates'
-import { readAddress } from '@tranca/client'
+import { readAddress } from '@tranca/protocol'
 import type { Command } from 'commander'
 import { group, type Kit, leaf } from '../command-kit.ts'
 import type { Context } from '../context.ts'

@@ -1,4 +1,5 @@
-import { type ResultOf, wireLimits } from '@tranca/client'
+import type { ResultOf } from '@tranca/client'
+import { limits as wireLimits } from '@tranca/protocol'
 import type { Command } from 'commander'
 import { group, type Kit, leaf } from '../command-kit.ts'
 import type { Context } from '../context.ts'

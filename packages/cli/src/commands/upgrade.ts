@@ -23,7 +23,7 @@ export function addUpgrade(kit: Kit, program: Command): void {
       exits: ['ok', 'refused', 'usage', 'unreachable'],
     },
     async (context) => {
-      const { featureLevel } = await import('@tranca/client')
+      const { featureLevel } = await import('@tranca/protocol')
       const facts = await examine(context, collectUpgradeFacts)
       // How the ERP uses licenses and numbers, or that it has no key yet, is no reason against an upgrade.
       const relevant = diagnose(facts).filter(

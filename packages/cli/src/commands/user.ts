@@ -1,4 +1,4 @@
-import { personRoles } from '@tranca/client'
+import { personRoles } from '@tranca/protocol'
 import type { Command } from 'commander'
 import { group, type Kit, leaf } from '../command-kit.ts'
 import type { Context } from '../context.ts'

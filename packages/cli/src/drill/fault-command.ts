@@ -1,5 +1,5 @@
 import { spawn } from 'node:child_process'
-import { parseAddress } from '@tranca/client'
+import { parseAddress } from '@tranca/client/internal'
 import type { FaultCommand } from '@tranca/drill/internal/run'
 import type { Io } from '../io.ts'
 import { ProcessGroup } from '../process-group.ts'

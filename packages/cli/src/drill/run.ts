@@ -1,4 +1,4 @@
-import { parseAddress } from '@tranca/client'
+import { parseAddress } from '@tranca/client/internal'
 import type { DrillReport, Verdict } from '@tranca/drill/internal'
 import { DrillRefusedError, runDrill } from '@tranca/drill/internal/run'
 import { DRILL_NAMESPACE_PREFIX } from '@tranca/messages/internal'

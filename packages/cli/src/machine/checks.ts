@@ -9,7 +9,7 @@ import {
   statSync,
 } from 'node:fs'
 import { dirname, join } from 'node:path'
-import { parseAddress } from '@tranca/client'
+import { parseAddress } from '@tranca/client/internal'
 import type { Config } from '@tranca/node'
 import { containerFiles } from '@tranca/tool/container'
 import type { Context } from '../context.ts'

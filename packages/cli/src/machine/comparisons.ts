@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs'
 import { join, resolve } from 'node:path'
-import { parseAddress, type ResultOf } from '@tranca/client'
+import type { ResultOf } from '@tranca/client'
+import { parseAddress } from '@tranca/client/internal'
 import { MACHINE_TPM } from '@tranca/hardlock'
 import type { Config } from '@tranca/node'
 import { readPem, readSecret } from '@tranca/tool/saved-file'

@@ -1,5 +1,6 @@
-import { parseAddress, readAddress } from '@tranca/client'
+import { parseAddress } from '@tranca/client/internal'
 import type { Config } from '@tranca/node'
+import { readAddress } from '@tranca/protocol'
 import { formatAddress } from '@tranca/protocol/internal'
 import { type Document, isSeq, parse, parseDocument } from 'yaml'
 

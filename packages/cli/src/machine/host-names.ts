@@ -1,7 +1,7 @@
 import dns from 'node:dns/promises'
 import { isIP, isIPv6 } from 'node:net'
 import { hostname, networkInterfaces } from 'node:os'
-import { isLoopback } from '@tranca/client'
+import { isLoopback } from '@tranca/protocol'
 import type { Context } from '../context.ts'
 import { usage } from '../errors.ts'
 import { addressOf, type MemberLocation, PORTS } from './configuration.ts'

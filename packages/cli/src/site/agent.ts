@@ -5,8 +5,8 @@ import {
   type RequestOf,
   type ResultOf,
   type Session,
-  wireLimits,
 } from '@tranca/client'
+import { limits as wireLimits } from '@tranca/protocol'
 import { divideDemand } from './demand.ts'
 import { type SiteCluster, type TakenNumbers, takeNumbers } from './numbers.ts'
 import { type Issued, type SiteTerms, StoredTerms } from './terms.ts'

@@ -1,4 +1,5 @@
-import { type Admin, type RequestOf, type ResultOf, type Session, wireLimits } from '@tranca/client'
+import type { Admin, RequestOf, ResultOf, Session } from '@tranca/client'
+import { limits as wireLimits } from '@tranca/protocol'
 
 export type SiteTerms = Omit<RequestOf<'site.terms'>, 'op'>
 export type Issued = NonNullable<RequestOf<'site.report'>['issued']>

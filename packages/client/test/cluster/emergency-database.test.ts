@@ -10,9 +10,9 @@ import {
   type Query,
   type SequenceOptions,
   type Transport,
-  tlsTransport,
   type WireHandlers,
 } from '@tranca/client'
+import { tlsTransport } from '@tranca/client/internal'
 import { findingsOf } from '@tranca/drills/erp/going-back/reports'
 import { Postgres } from '@tranca/drills/postgres'
 import { Rig } from '@tranca/drills/rig'

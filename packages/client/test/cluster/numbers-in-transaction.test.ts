@@ -1,6 +1,7 @@
 // Needs: postgres
 // `session.numbers` of the TypeScript client, with a real member and a real PostgreSQL.
-import { connect, openAdmin, type Query, type Session, systemClock } from '@tranca/client'
+import { connect, openAdmin, type Query, type Session } from '@tranca/client'
+import { systemClock } from '@tranca/client/internal'
 import { startDevCluster } from '@tranca/dev-cluster'
 import { Postgres } from '@tranca/drills/postgres'
 import pg from 'pg'

@@ -2,7 +2,7 @@ import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { certificateFiles, type FilePair, writePair } from '@tranca/certificates'
 import type { CertifiedKey, Subject } from '@tranca/certificates/authority'
-import { parseAddress } from '@tranca/client'
+import { parseAddress } from '@tranca/client/internal'
 import type { PlannedMember } from './plan.ts'
 
 /** Files in PEM, as `tranca` and programs take them. */

@@ -1,5 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises'
-import { parseAddress } from '@tranca/client'
+import { parseAddress } from '@tranca/client/internal'
 import { freePorts, isPortFree } from '@tranca/tool/free-ports'
 import { DevClusterError } from './errors.ts'
 

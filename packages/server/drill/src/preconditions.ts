@@ -1,6 +1,7 @@
-import { type Admin, type NodeStatus, type Role, roles } from '@tranca/client'
+import type { Admin, NodeStatus } from '@tranca/client'
 import type { Finding } from '@tranca/health'
 import { mayTakeOver, votersOf } from '@tranca/health/internal'
+import { type Role, roles } from '@tranca/protocol'
 import { awayIn, type ClusterWatch } from './cluster-watch.ts'
 import type { Mode } from './report.ts'
 import { LICENSE_USER, licenseFields } from './tasks.ts'

@@ -1,8 +1,8 @@
 // Needs: time
 // Who somebody is for the gateway, and for how long. The mutants of this package plant their bugs here.
 import { createHash } from 'node:crypto'
-import type { Role } from '@tranca/client'
 import type { Exchange } from '@tranca/http'
+import type { Role } from '@tranca/protocol'
 import t from 'tap'
 import { Callers } from '../src/callers/callers.ts'
 import type { SignIns } from '../src/callers/sign-ins.ts'

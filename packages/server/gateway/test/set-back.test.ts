@@ -1,8 +1,7 @@
 // Needs: cluster
 import { randomUUID } from 'node:crypto'
 import { cpSync, rmSync } from 'node:fs'
-import { systemClock } from '@tranca/client'
-import { lastMarkOf } from '@tranca/client/internal'
+import { lastMarkOf, systemClock } from '@tranca/client/internal'
 import t from 'tap'
 import { openGateway } from '../src/index.ts'
 import { startPlace } from './kit.ts'

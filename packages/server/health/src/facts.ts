@@ -1,4 +1,5 @@
-import type { NodeHealth, NodeReport, NodeStatus, ResultOf } from '@tranca/client'
+import type { NodeReport, NodeStatus, ResultOf } from '@tranca/client'
+import type { NodeHealth } from '@tranca/client/internal'
 import type { SentenceData } from '@tranca/tool/sentences'
 import type { NamedUnit } from './gate-units.ts'
 import type { KeyOutline } from './key-outline.ts'

@@ -1,4 +1,5 @@
-import type { NodeHealth, NodeStatus } from '@tranca/client'
+import type { NodeStatus } from '@tranca/client'
+import type { NodeHealth } from '@tranca/client/internal'
 import type { Examination, Facts } from '../src/facts.ts'
 
 type Member = NodeStatus['members'][number]

@@ -1,4 +1,4 @@
-import type { NodeHealth } from '@tranca/client'
+import type { NodeHealth } from '@tranca/client/internal'
 import { reports } from '@tranca/node/texts'
 import { dataOf, type Sentence } from '@tranca/tool/sentences'
 import t from 'tap'

@@ -1,12 +1,5 @@
-import {
-  type Admin,
-  connect,
-  openAdmin,
-  type Session,
-  type SessionOptions,
-  systemClock,
-} from '@tranca/client'
-import { lastMarkOf } from '@tranca/client/internal'
+import { type Admin, connect, openAdmin, type Session, type SessionOptions } from '@tranca/client'
+import { lastMarkOf, systemClock } from '@tranca/client/internal'
 import { featureLevel } from '@tranca/protocol'
 import { freePorts } from '@tranca/tool/free-ports'
 import { until } from '@tranca/tool/until'

@@ -5,12 +5,8 @@ import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
 import { gunzipSync } from 'node:zlib'
-import {
-  type Transport as ClientTransport,
-  tcpTransport as clientTransport,
-  connect,
-  openAdmin,
-} from '@tranca/client'
+import { type Transport as ClientTransport, connect, openAdmin } from '@tranca/client'
+import { tcpTransport as clientTransport } from '@tranca/client/internal'
 import { loadFrozenRelease } from '@tranca/converter'
 import type { RowEntry } from '@tranca/ledger'
 import { featureLevel, levelMin } from '@tranca/protocol'

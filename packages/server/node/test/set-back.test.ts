@@ -1,7 +1,8 @@
 // Needs: cluster
 import { cpSync, rmSync } from 'node:fs'
-import { connect, type Session, systemClock, wireLimits } from '@tranca/client'
-import { lastMarkOf } from '@tranca/client/internal'
+import { connect, type Session } from '@tranca/client'
+import { lastMarkOf, systemClock } from '@tranca/client/internal'
+import { limits as wireLimits } from '@tranca/protocol'
 import t from 'tap'
 import { readMark, signMark } from '../src/recovery/mark.ts'
 import { gapless, TestCluster, until } from './cluster-kit.ts'

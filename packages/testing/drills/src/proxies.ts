@@ -1,7 +1,8 @@
 import { once } from 'node:events'
 import { readdirSync, readFileSync, readlinkSync } from 'node:fs'
 import { connect, createServer, type Server, type Socket } from 'node:net'
-import { parseAddress, type Transport, tcpTransport } from '@tranca/client'
+import type { Transport } from '@tranca/client'
+import { parseAddress, tcpTransport } from '@tranca/client/internal'
 
 interface Link {
   readonly client: Socket

@@ -1,4 +1,4 @@
-import type { AnyRequest } from '@tranca/client'
+import type { AnyRequest } from '@tranca/client/internal'
 import { checkHistory } from '@tranca/history-checker'
 import t from 'tap'
 import { operationsOf } from '../src/index.ts'

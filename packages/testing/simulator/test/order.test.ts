@@ -1,4 +1,5 @@
-import type { AnyRequest, Session } from '@tranca/client'
+import type { Session } from '@tranca/client'
+import type { AnyRequest } from '@tranca/client/internal'
 import t from 'tap'
 import { Order } from '../src/check/order.ts'
 import type { Call } from '../src/history/calls.ts'

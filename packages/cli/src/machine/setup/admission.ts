@@ -1,5 +1,5 @@
 import { join } from 'node:path'
-import { parseAddress } from '@tranca/client'
+import { parseAddress } from '@tranca/client/internal'
 import type { Context } from '../../context.ts'
 import { CliError } from '../../errors.ts'
 import { explain } from '../../explain.ts'

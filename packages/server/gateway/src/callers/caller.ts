@@ -1,16 +1,14 @@
 import { X509Certificate } from 'node:crypto'
 import {
   type Admin,
-  type Behalf,
   type ConnectOptions,
   openAdmin,
-  type Principal,
   type RefusedError,
   type Session,
   TrancaError,
   withSession,
 } from '@tranca/client'
-import { endLostSession } from '@tranca/client/internal'
+import { type Behalf, endLostSession, type Principal } from '@tranca/client/internal'
 import type { Exchange } from '@tranca/http'
 import { isRecorded } from '@tranca/messages'
 import { type OperationName, operations } from '@tranca/protocol'

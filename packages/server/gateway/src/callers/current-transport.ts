@@ -1,4 +1,5 @@
-import { type ConnectOptions, type Transport, tlsTransport } from '@tranca/client'
+import type { ConnectOptions, Transport } from '@tranca/client'
+import { tlsTransport } from '@tranca/client/internal'
 
 type Tls = NonNullable<ConnectOptions['tls']>
 

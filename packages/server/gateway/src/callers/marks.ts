@@ -1,6 +1,7 @@
 import type { ServerResponse } from 'node:http'
-import { type Admin, wireLimits } from '@tranca/client'
+import type { Admin } from '@tranca/client'
 import type { Exchange } from '@tranca/http'
+import { limits as wireLimits } from '@tranca/protocol'
 
 const HEADER = 'tranca-mark'
 const GIVEN_MAX = 256

@@ -1,4 +1,5 @@
-import type { Admin, Behalf, Session } from '@tranca/client'
+import type { Admin, Session } from '@tranca/client'
+import type { Behalf } from '@tranca/client/internal'
 
 /** A person who may sign in with a password. */
 export interface Person {

@@ -1,6 +1,7 @@
 import { randomBytes, timingSafeEqual } from 'node:crypto'
 import { setTimeout as pause } from 'node:timers/promises'
-import type { Admin, Principal, Session } from '@tranca/client'
+import type { Admin, Session } from '@tranca/client'
+import type { Principal } from '@tranca/client/internal'
 import { badField, type Exchange, HttpError } from '@tranca/http'
 import { expect, expecting } from '@tranca/messages'
 import { limits } from '../limits.ts'

@@ -1,15 +1,14 @@
 import { basename } from 'node:path'
+import { RefusedError, type Session } from '@tranca/client'
 import {
   EmergencyMode,
   Journal,
   Memory,
   markSettled,
-  RefusedError,
-  type Session,
   settleUse,
   systemClock,
   unsettledJournals,
-} from '@tranca/client'
+} from '@tranca/client/internal'
 import { HttpError } from '@tranca/http'
 import { type Log, loggerOf } from '@tranca/http/log'
 import { isAlive } from '@tranca/tool'

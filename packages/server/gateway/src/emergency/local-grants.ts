@@ -1,5 +1,6 @@
 import { randomInt } from 'node:crypto'
-import type { Journal, RequestOf, Session } from '@tranca/client'
+import type { RequestOf, Session } from '@tranca/client'
+import type { Journal } from '@tranca/client/internal'
 import { checkEncodable, LocalSeats } from '@tranca/client/internal'
 import { HttpError } from '@tranca/http'
 import type { Logger } from 'pino'

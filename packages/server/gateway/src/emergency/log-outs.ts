@@ -1,4 +1,5 @@
-import { type ResultOf, type Session, wireLimits } from '@tranca/client'
+import type { ResultOf, Session } from '@tranca/client'
+import { limits as wireLimits } from '@tranca/protocol'
 import { newKey, writeSession } from '../routes/session.ts'
 import { type CallerCommand, forEachConcurrently, replayCommand } from './replay.ts'
 

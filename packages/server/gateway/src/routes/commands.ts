@@ -1,4 +1,5 @@
-import { type NameScope, scopedName } from '@tranca/client'
+import type { NameScope } from '@tranca/client'
+import { scopedName } from '@tranca/client/internal'
 import { badField } from '@tranca/http'
 import { expect } from '@tranca/messages'
 import { type OperationName, operations } from '@tranca/protocol'

@@ -1,11 +1,5 @@
-import {
-  AbortedError,
-  type CallOptions,
-  needing,
-  RefusedError,
-  type RequestOf,
-  TrancaError,
-} from '@tranca/client'
+import { AbortedError, type CallOptions, RefusedError, type RequestOf, TrancaError } from '@tranca/client'
+import { needing } from '@tranca/client/internal'
 import { badField, type Exchange, HttpError } from '@tranca/http'
 import { expect } from '@tranca/messages'
 import { type Cause, type FieldNode, ledgerCauses, type OperationName, operations } from '@tranca/protocol'

@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto'
-import { wireLimits } from '@tranca/client'
 import { badField, type Exchange } from '@tranca/http'
 import { expect } from '@tranca/messages'
+import { limits as wireLimits } from '@tranca/protocol'
 import type { Caller } from '../callers/caller.ts'
 import { limits } from '../limits.ts'
 

@@ -1,4 +1,4 @@
-import type { NodeHealth } from '@tranca/client'
+import type { NodeHealth } from '@tranca/client/internal'
 import { isSentenceData, type SentenceData } from '@tranca/tool/sentences'
 
 /** A problem that a member reports about itself. The severity `bad` means that the member cannot do its work. */

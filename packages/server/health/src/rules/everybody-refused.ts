@@ -1,4 +1,4 @@
-import type { NodeHealth } from '@tranca/client'
+import type { NodeHealth } from '@tranca/client/internal'
 import { examinationsOf, type Facts } from '../facts.ts'
 import { type Finding, outage } from '../finding.ts'
 

@@ -1,4 +1,4 @@
-import type { NodeHealth } from '@tranca/client'
+import type { NodeHealth } from '@tranca/client/internal'
 import { ELECTION_MS_MAX, stateOf } from '@tranca/node/internal/service-state'
 import { diagnose } from '../diagnose.ts'
 import type { Facts } from '../facts.ts'

@@ -1,4 +1,4 @@
-import { wireLimits } from '@tranca/client/contract'
+import { limits as wireLimits } from '@tranca/protocol/limits'
 import { Dialog, SelectField, TextField, toast } from '@tranca/web'
 import { useRef, useState } from 'preact/hooks'
 import type { Counter, Doubt, Gap } from '../server/names.ts'

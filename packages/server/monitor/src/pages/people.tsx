@@ -1,5 +1,5 @@
 import type { ResultOf } from '@tranca/client'
-import { personRoles } from '@tranca/client/contract'
+import { personRoles } from '@tranca/protocol/roles'
 import { Dialog, Empty, Panel, Rows, SelectField, TextField, toast, useAnswer, useLive } from '@tranca/web'
 import { useState } from 'preact/hooks'
 import { tellIfChanged } from './changed-meanwhile.ts'

@@ -1,4 +1,4 @@
-import { wireLimits } from '@tranca/client/contract'
+import { limits as wireLimits } from '@tranca/protocol/limits'
 import { type Consequence, Dialog, type Page, SelectField, TextField, toast, useLive } from '@tranca/web'
 import { useEffect, useState } from 'preact/hooks'
 import type { Connection } from '../server/lists/connections.ts'

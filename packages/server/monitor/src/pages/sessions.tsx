@@ -1,4 +1,4 @@
-import { wireLimits } from '@tranca/client/contract'
+import { limits as wireLimits } from '@tranca/protocol/limits'
 import {
   type Consequence,
   Dialog,

@@ -1,4 +1,4 @@
-import { wireLimits } from '@tranca/client/contract'
+import { limits as wireLimits } from '@tranca/protocol/limits'
 import { Dialog, TextField, toast } from '@tranca/web'
 import { useState } from 'preact/hooks'
 import type { Holding } from '../server/names.ts'

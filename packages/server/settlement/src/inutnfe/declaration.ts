@@ -1,5 +1,6 @@
-import { type ResultOf, TrancaError, wireLimits } from '@tranca/client'
+import { type ResultOf, TrancaError } from '@tranca/client'
 import { isCnpj } from '@tranca/license-key/cnpj'
+import { limits as wireLimits } from '@tranca/protocol'
 
 type Rule = 'state' | 'cnpj' | 'model' | 'series' | 'branches' | 'number' | 'character' | 'reason'
 

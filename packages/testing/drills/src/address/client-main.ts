@@ -1,5 +1,6 @@
 import { connect as dial } from 'node:net'
-import { connect, parseAddress, type Session } from '@tranca/client'
+import { connect, type Session } from '@tranca/client'
+import { parseAddress } from '@tranca/client/internal'
 
 /**
  * A program that knows one address and nothing else. Each line that it writes is a moment, by the machine's monotonic

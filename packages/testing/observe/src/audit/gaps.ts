@@ -1,4 +1,4 @@
-import { wireLimits } from '@tranca/client'
+import { limits as wireLimits } from '@tranca/protocol'
 import { rankOf } from '../numeral.ts'
 import { counted, type Findings } from './finding.ts'
 import type { GapRecord, SequenceState } from './state.ts'

@@ -1,4 +1,4 @@
-import type { AnyRequest } from '@tranca/client'
+import type { AnyRequest } from '@tranca/client/internal'
 import type { Client, History } from '../record/history.ts'
 
 /** One request as its caller saw it. Times come from one monotonic clock, in milliseconds. */

@@ -1,12 +1,11 @@
 import {
-  type AnyRequest,
-  type Caller,
   type CallOptions,
   type OperationName,
   RefusedError,
   type RequestOf,
   type ResultOf,
 } from '@tranca/client'
+import type { AnyRequest, Caller } from '@tranca/client/internal'
 
 /** A session of any kind. It has its number when it was opened, which may be after the first call. */
 export interface Party extends Caller {

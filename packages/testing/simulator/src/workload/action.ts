@@ -1,4 +1,5 @@
-import type { Caller, Owner } from '@tranca/client'
+import type { Owner } from '@tranca/client'
+import type { Caller } from '@tranca/client/internal'
 import type { Random } from '@tranca/tool'
 import type { Given } from '../check/seen.ts'
 

@@ -1,4 +1,5 @@
-import type { Admin, Caller, Session } from '@tranca/client'
+import type { Admin, Session } from '@tranca/client'
+import type { Caller } from '@tranca/client/internal'
 import type { Random } from '@tranca/tool'
 import type { Cluster } from '../cluster/cluster.ts'
 

@@ -1,8 +1,6 @@
 import {
   type Admin,
-  type Caller,
   type Cause,
-  type DetachedSession,
   type OperationName,
   openAdmin,
   type Random,
@@ -12,6 +10,7 @@ import {
   SessionLostError,
   TrancaError,
 } from '@tranca/client'
+import type { Caller, DetachedSession } from '@tranca/client/internal'
 import { operations } from '@tranca/protocol'
 import type { Random as Stream } from '@tranca/tool'
 import type { Host } from '../world/host.ts'

@@ -1,4 +1,4 @@
-import { wireLimits } from '@tranca/client/contract'
+import { limits as wireLimits } from '@tranca/protocol/limits'
 import { Icon, Notice, TextField } from '@tranca/web'
 import { useState } from 'preact/hooks'
 import type { Applied, Lines, PlanView, QuestionView } from '../../api/settlement.ts'

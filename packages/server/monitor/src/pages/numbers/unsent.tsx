@@ -1,4 +1,4 @@
-import { wireLimits } from '@tranca/client/contract'
+import { limits as wireLimits } from '@tranca/protocol/limits'
 import { Dialog, TextField } from '@tranca/web'
 import { useState } from 'preact/hooks'
 import type { Lines, Unsent } from '../../api/settlement.ts'

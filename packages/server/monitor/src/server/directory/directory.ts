@@ -1,4 +1,4 @@
-import { personRoles } from '@tranca/client'
+import { personRoles } from '@tranca/protocol'
 import { type Entry, PresenceFilter } from 'ldapts'
 import { ACTIVE_DIRECTORY, activeDirectory } from './active-directory.ts'
 import {

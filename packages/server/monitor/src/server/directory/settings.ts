@@ -1,4 +1,4 @@
-import type { personRoles } from '@tranca/client'
+import type { personRoles } from '@tranca/protocol'
 
 export type PersonRole = (typeof personRoles)[number]
 

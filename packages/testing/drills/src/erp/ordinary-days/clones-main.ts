@@ -3,7 +3,7 @@ import { once } from 'node:events'
 import { readlinkSync } from 'node:fs'
 import { connect, createServer } from 'node:net'
 import { pipeline } from 'node:stream'
-import { parseAddress } from '@tranca/client'
+import { parseAddress } from '@tranca/client/internal'
 import { MemberProcess } from '@tranca/dev-cluster'
 import type { Lab } from './clones.ts'
 

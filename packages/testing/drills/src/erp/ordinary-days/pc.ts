@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { pathToFileURL } from 'node:url'
 import * as client from '@tranca/client'
+import { parseAddress, systemClock, tlsTransport } from '@tranca/client/internal'
 import { clientOf } from '../../earlier-build.ts'
 import type { Store } from '../going-back/databases.ts'
 import { Switch } from '../going-back/switch.ts'
@@ -17,7 +18,7 @@ export class Pc {
   /** One for each member, at the address that its certificate names. */
   readonly #wires: readonly Switch[]
   /** The client keeps its marks for each clock, so the drill's own connections do not get them. */
-  readonly #clock = { ...client.systemClock }
+  readonly #clock = { ...systemClock }
 
   private constructor(scene: Scene<Store>, library: typeof client, wires: readonly Switch[]) {
     this.namespace = `pc_${scene.random.below(2 ** 31)}`
@@ -30,9 +31,7 @@ export class Pc {
   static async open(scene: Scene<Store>): Promise<Pc> {
     const { build, addresses } = scene.rig
     const library = build === undefined ? client : await import(pathToFileURL(clientOf(build)).href)
-    const wires = await Promise.all(
-      addresses.map((address) => Switch.open(client.parseAddress(address).host)),
-    )
+    const wires = await Promise.all(addresses.map((address) => Switch.open(parseAddress(address).host)))
     for (const wire of wires) scene.defer(() => wire.close())
     return new Pc(scene, library, wires)
   }
@@ -40,7 +39,7 @@ export class Pc {
   connector(options: { readonly ttlMs?: number } = {}): client.Connector {
     const { addresses, credentials } = this.#scene.rig
     const { ca, cert, key } = credentials
-    const tls = this.#client.tlsTransport({
+    const tls = tlsTransport({
       ca: readFileSync(ca),
       cert: readFileSync(cert),
       key: readFileSync(key),
@@ -63,7 +62,7 @@ export class Pc {
 
   plugIntoProduction(): void {
     for (const [at, address] of this.#scene.rig.addresses.entries())
-      this.#wires[at]!.lead({ ...client.parseAddress(address), localAddress: ADDRESS })
+      this.#wires[at]!.lead({ ...parseAddress(address), localAddress: ADDRESS })
   }
 
   /** @param sockets the file that leads to each member of another network */

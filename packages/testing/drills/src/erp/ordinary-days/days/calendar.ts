@@ -3,6 +3,7 @@ import { mkdtempSync } from 'node:fs'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import * as client from '@tranca/client'
+import { systemClock } from '@tranca/client/internal'
 import pg from 'pg'
 import { buildRelease, clientOf, releases } from '../../../earlier-build.ts'
 import { plain, Rig } from '../../../rig.ts'
@@ -106,7 +107,7 @@ async function openOffice({ directory, signal, defer, databases, random, rig: { 
       const session = await library.connect({
         addresses: rig.addresses,
         namespace,
-        clock: { ...library.systemClock },
+        clock: { ...systemClock },
       })
       defer(() => session.close())
       return session
