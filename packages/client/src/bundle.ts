@@ -1,13 +1,13 @@
-import type { Caller, CallOptions } from './caller.ts'
 import { RefusedError } from './errors.ts'
 import { holdingsOf } from './holding/holdings.ts'
-import { exclusiveOf } from './holding/lock-mode.ts'
-import { namesWithin } from './holding/task-locks.ts'
-import { Grant } from './license.ts'
-import { Lock } from './lock.ts'
+import { Grant } from './licenses/license.ts'
+import { Lock } from './locks/lock.ts'
+import { exclusiveOf } from './locks/lock-mode.ts'
+import { Permits } from './locks/semaphore.ts'
+import { namesWithin } from './locks/task-locks.ts'
+import { Reservation, Sequence } from './numbers/sequence.ts'
 import type { RequestOf, ResultOf } from './operations.ts'
-import { Permits } from './semaphore.ts'
-import { Reservation, Sequence } from './sequence.ts'
+import type { Caller, CallOptions } from './session/caller.ts'
 
 /**
  * One part of a bundle (a request that acquires several resources atomically): an operation and its fields, without

@@ -1,8 +1,8 @@
-import { Admin, type AdminOptions } from './admin.ts'
-import type { CallOptions } from './caller.ts'
-import { isRoleTooLow } from './needing.ts'
+import { Admin, type AdminOptions } from './admin/admin.ts'
 import type { SessionOptions } from './options.ts'
-import { Session } from './session.ts'
+import type { CallOptions } from './session/caller.ts'
+import { isRoleTooLow } from './session/needing.ts'
+import { Session } from './session/session.ts'
 
 /**
  * Opens a session and waits until it is open.

@@ -2,18 +2,18 @@
 // instances for a class with private fields. So application code that is tested with handwritten doubles declares its
 // parameters with these interfaces instead of the classes.
 
-import type { Code } from './code.ts'
 import type { Connector } from './connector.ts'
 import type { HandleOf } from './database/drivers.ts'
 import type { DrawOptions } from './database/named-sequence.ts'
 import type { Draw, DrawnNumber, DrawnNumbers, Draws, NumbersOptions } from './database/numbers.ts'
 import type { Held } from './holding/held.ts'
-import type { Grant, LicenseOptions, Wanted } from './license.ts'
-import type { Lock, LockOptions } from './lock.ts'
-import type { LockLease } from './lock-lease.ts'
+import type { Grant, LicenseOptions, Wanted } from './licenses/license.ts'
+import type { Seat } from './licenses/seat.ts'
+import type { Code } from './locks/code.ts'
+import type { Lock, LockOptions } from './locks/lock.ts'
+import type { LockLease } from './locks/lock-lease.ts'
+import type { Reservation, Sequence, SequenceNumber } from './numbers/sequence.ts'
 import type { Owner } from './owner.ts'
-import type { Seat } from './seat.ts'
-import type { Reservation, Sequence, SequenceNumber } from './sequence.ts'
 
 /**
  * The commonly used methods of a {@link Connector}, as an interface that a test double can implement. Pick only the

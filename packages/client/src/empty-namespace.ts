@@ -2,8 +2,8 @@ import { spawn } from 'node:child_process'
 import { randomUUID } from 'node:crypto'
 import type { Socket } from 'node:net'
 import { createInterface } from 'node:readline'
-import { checkOptions } from './call-options.ts'
 import { TrancaError } from './errors.ts'
+import { checkOptions } from './session/call-options.ts'
 
 const COMMAND = 'tranca dev --temporary'
 /**

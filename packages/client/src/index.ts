@@ -7,7 +7,7 @@
  * `closed`, `outstandingExceeded`, `invalid`, `unreachable`, `outcomeUnknown`, `badAnswer` and `compacted`.
  */
 
-import './disposal.ts'
+import './runtime/disposal.ts'
 
 export type { Cause } from '@tranca/protocol'
 export {
@@ -16,15 +16,11 @@ export {
   type AdminOptions,
   type NodeReport,
   type NodeStatus,
-} from './admin.ts'
-export type { Borrowed, BorrowOptions } from './borrow.ts'
+} from './admin/admin.ts'
+export type { Watch, WatchOptions } from './admin/watch.ts'
 export type { AllHeld, Bundle, BundlePart, HeldOf } from './bundle.ts'
-export type { CallOptions } from './caller.ts'
-export type { Clock, Timer } from './clock.ts'
-export type { Code } from './code.ts'
 export { connect, openAdmin, openSession, withSession } from './connect.ts'
 export { Connector, type ConnectorEvents, type ConnectorOptions } from './connector.ts'
-export { type Cores, countCores, processorFeature } from './cores.ts'
 export type { Adapter } from './database/adapter.ts'
 export { checkDatabase } from './database/check.ts'
 export type { DrawOptions } from './database/named-sequence.ts'
@@ -64,6 +60,8 @@ export {
 export type { Held } from './holding/held.ts'
 export type { HeldLossReason } from './holding/loss.ts'
 export { type ErrorDetails, type Holder, isTrancaError, type KnownError } from './known-errors.ts'
+export type { Borrowed, BorrowOptions } from './licenses/borrow.ts'
+export { type Cores, countCores, processorFeature } from './licenses/cores.ts'
 export type {
   Grant,
   GrantStatus,
@@ -74,19 +72,15 @@ export type {
   LicenseOptions,
   Returned,
   Wanted,
-} from './license.ts'
+} from './licenses/license.ts'
+export type { Seat, SeatGrant, SeatOptions } from './licenses/seat.ts'
 export type { Limits } from './limits.ts'
-export type { LeaderHint } from './link.ts'
-export type { Lock, LockOptions } from './lock.ts'
-export type { AcquireLeaseOptions, LockLease, LockLeaseOptions } from './lock-lease.ts'
-export type { OperationName, RequestOf, ResultOf } from './operations.ts'
-export type { ConnectOptions, SessionOptions } from './options.ts'
-export { Owner } from './owner.ts'
-export type { Random } from './random.ts'
-export * from './reconcile/index.ts'
-export type { NameScope } from './scoped-name.ts'
-export type { Seat, SeatGrant, SeatOptions } from './seat.ts'
-export type { AcquireOptions, Permits, Semaphore } from './semaphore.ts'
+export type { Code } from './locks/code.ts'
+export type { Lock, LockOptions } from './locks/lock.ts'
+export type { AcquireLeaseOptions, LockLease, LockLeaseOptions } from './locks/lock-lease.ts'
+export type { NameScope } from './locks/scoped-name.ts'
+export type { AcquireOptions, Permits, Semaphore } from './locks/semaphore.ts'
+export type { TaskLock, WithLockOptions } from './locks/task-locker.ts'
 export type {
   NumberInDoubt,
   Reservation,
@@ -95,11 +89,17 @@ export type {
   SequenceOptions,
   SequenceSpec,
   SequenceTerms,
-} from './sequence.ts'
-export type { Session } from './session.ts'
-export type { SessionEvents, SessionStatus, Taken } from './session-events.ts'
-export type { TaskLock, WithLockOptions } from './task-locker.ts'
-export type { TlsOptions } from './tls-transport.ts'
-export type { Tracer } from './tracing.ts'
-export type { Transport, Wire, WireHandlers } from './transport.ts'
-export type { Watch, WatchOptions } from './watch.ts'
+} from './numbers/sequence.ts'
+export type { OperationName, RequestOf, ResultOf } from './operations.ts'
+export type { ConnectOptions, SessionOptions } from './options.ts'
+export { Owner } from './owner.ts'
+export * from './reconcile/index.ts'
+export type { Clock, Timer } from './runtime/clock.ts'
+export type { Random } from './runtime/random.ts'
+export type { CallOptions } from './session/caller.ts'
+export type { Session } from './session/session.ts'
+export type { SessionEvents, SessionStatus, Taken } from './session/session-events.ts'
+export type { Tracer } from './session/tracing.ts'
+export type { LeaderHint } from './transport/link.ts'
+export type { TlsOptions } from './transport/tls-transport.ts'
+export type { Transport, Wire, WireHandlers } from './transport/transport.ts'

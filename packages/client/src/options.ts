@@ -1,15 +1,15 @@
 import { hostname } from 'node:os'
 import { versions, limits as wireLimits } from '@tranca/protocol'
-import { type Clock, systemClock } from './clock.ts'
 import { InvalidRequestError } from './errors.ts'
-import { type LastMark, lastMarkOf } from './last-mark.ts'
 import { defaultLimits, delayMaxMs, type Limits } from './limits.ts'
-import type { Behalf, Greeting } from './link.ts'
 import { type AnyRequest, checkEncodable } from './operations.ts'
-import { type Random, systemRandom } from './random.ts'
-import { type TlsOptions, tlsTransport } from './tls-transport.ts'
-import type { Tracer } from './tracing.ts'
-import { isLoopback, parseAddress, type Transport, tcpTransport } from './transport.ts'
+import { type Clock, systemClock } from './runtime/clock.ts'
+import { type Random, systemRandom } from './runtime/random.ts'
+import type { Tracer } from './session/tracing.ts'
+import { type LastMark, lastMarkOf } from './transport/last-mark.ts'
+import type { Behalf, Greeting } from './transport/link.ts'
+import { type TlsOptions, tlsTransport } from './transport/tls-transport.ts'
+import { isLoopback, parseAddress, type Transport, tcpTransport } from './transport/transport.ts'
 
 /** The options for connecting to a cluster. */
 export interface ConnectOptions {

@@ -2,7 +2,7 @@ import { getEventListeners, once } from 'node:events'
 import { setFlagsFromString } from 'node:v8'
 import { runInNewContext } from 'node:vm'
 import t from 'tap'
-import { anySignal } from '../src/any-signal.ts'
+import { anySignal } from '../src/runtime/any-signal.ts'
 
 await t.test('a time-out that only the caller knew still fires after a garbage collection', async (t) => {
   setFlagsFromString('--expose-gc')

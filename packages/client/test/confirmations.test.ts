@@ -1,8 +1,8 @@
 // What becomes of a confirmation when the reservation that carries it does not do its work.
 import t from 'tap'
-import { Confirmations } from '../src/confirmations.ts'
 import { RefusedError } from '../src/index.ts'
 import { systemClock } from '../src/internal.ts'
+import { Confirmations } from '../src/numbers/confirmations.ts'
 import type { AnyRequest, RequestOf } from '../src/operations.ts'
 
 type Reserve = RequestOf<'sequence.reserve'>

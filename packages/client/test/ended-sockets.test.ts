@@ -1,8 +1,8 @@
 import { once } from 'node:events'
 import { type AddressInfo, connect, createServer, type OnReadOpts, type Socket } from 'node:net'
 import t from 'tap'
-import { EndedSockets } from '../src/ended-sockets.ts'
-import { wireOf } from '../src/transport.ts'
+import { EndedSockets } from '../src/transport/ended-sockets.ts'
+import { wireOf } from '../src/transport/transport.ts'
 
 await t.test('a few are freed at once, and a limited number later in batches', async (t) => {
   const timers: (() => void)[] = []

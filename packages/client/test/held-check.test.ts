@@ -1,8 +1,8 @@
 import { limits } from '@tranca/protocol'
 import t from 'tap'
-import { systemClock } from '../src/clock.ts'
 import { Holdings } from '../src/holding/holdings.ts'
 import type { ResultOf } from '../src/operations.ts'
+import { systemClock } from '../src/runtime/clock.ts'
 
 t.test('after a resume, a lock with more names than one request takes is checked whole', async (t) => {
   const sizes: number[] = []

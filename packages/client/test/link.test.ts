@@ -2,7 +2,7 @@ import { decodeRequest, encodeOk, encodePing, FrameReader, operations, Writer } 
 import t from 'tap'
 import { ConnectionError, type WireHandlers } from '../src/index.ts'
 import { systemClock } from '../src/internal.ts'
-import { Link, type LinkOwner } from '../src/link.ts'
+import { Link, type LinkOwner } from '../src/transport/link.ts'
 
 const limits = { socketSizeMax: 1_000, unsentSizeMax: 10_000 }
 

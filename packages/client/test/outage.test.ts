@@ -1,6 +1,6 @@
 import t from 'tap'
-import type { Clock } from '../src/clock.ts'
-import { OutageDetector } from '../src/outage.ts'
+import type { Clock } from '../src/runtime/clock.ts'
+import { OutageDetector } from '../src/session/outage.ts'
 
 await t.test('a pause of the process with an unread answer is no outage', async (t) => {
   let nowMs = 0

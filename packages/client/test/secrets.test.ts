@@ -2,8 +2,8 @@ import { readFileSync } from 'node:fs'
 import t from 'tap'
 import { openAdmin, type Transport, type WireHandlers } from '../src/index.ts'
 import { defaultLimits, systemClock, tlsTransport } from '../src/internal.ts'
-import { Link, type LinkOwner } from '../src/link.ts'
 import { resolveConnectOptions } from '../src/options.ts'
+import { Link, type LinkOwner } from '../src/transport/link.ts'
 
 /** A network of which all that is written is kept. */
 function readable(isPlain: boolean) {

@@ -1,7 +1,7 @@
 import t from 'tap'
 import { InvalidRequestError, RefusedError } from '../src/index.ts'
 import type { Caller } from '../src/internal.ts'
-import { Sequence } from '../src/sequence.ts'
+import { Sequence } from '../src/numbers/sequence.ts'
 
 t.test('a number can be settled after a request that changed nothing', async (t) => {
   const asked: object[] = []

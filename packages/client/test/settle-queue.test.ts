@@ -2,7 +2,7 @@
 import t from 'tap'
 import { SettleQueue } from '../src/database/settle-queue.ts'
 import { systemClock } from '../src/internal.ts'
-import type { Reservation } from '../src/sequence.ts'
+import type { Reservation } from '../src/numbers/sequence.ts'
 
 const STATEMENT_MS = 5
 const CALLERS = 500

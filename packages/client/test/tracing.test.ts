@@ -2,7 +2,7 @@ import { SpanKind, SpanStatusCode } from '@opentelemetry/api'
 import { BasicTracerProvider, InMemorySpanExporter, SimpleSpanProcessor } from '@opentelemetry/sdk-trace-base'
 import t from 'tap'
 import { connect, openAdmin } from '../src/index.ts'
-import { inBackground } from '../src/tracing.ts'
+import { inBackground } from '../src/session/tracing.ts'
 import { fakeCluster } from './fake-cluster.ts'
 
 t.test('OpenTelemetry gets a span for each request, and no names', async (t) => {

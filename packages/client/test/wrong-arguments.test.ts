@@ -1,7 +1,7 @@
 import t from 'tap'
 import { RefusedError } from '../src/errors.ts'
+import { TaskLocker } from '../src/locks/task-locker.ts'
 import { Owner } from '../src/owner.ts'
-import { TaskLocker } from '../src/task-locker.ts'
 
 t.test('a lock name that is no text is named in the error', async (t) => {
   const expected = { code: 'invalid', message: /names: 4711 given, expected a text or an array of texts$/ }

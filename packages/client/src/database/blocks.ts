@@ -1,5 +1,5 @@
 import { limits } from '@tranca/protocol'
-import type { Reservation } from '../sequence.ts'
+import type { Reservation } from '../numbers/sequence.ts'
 import { rowOf } from './settle.ts'
 import type { Connection } from './sql.ts'
 import type { NumberTable } from './table.ts'

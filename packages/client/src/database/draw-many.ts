@@ -1,6 +1,6 @@
 import { limits } from '@tranca/protocol'
-import type { CallOptions } from '../caller.ts'
-import type { Reservation, Sequence } from '../sequence.ts'
+import type { Reservation, Sequence } from '../numbers/sequence.ts'
+import type { CallOptions } from '../session/caller.ts'
 import { blockOf } from './blocks.ts'
 import { isWriteRefused } from './driver-errors.ts'
 import type { Epoch } from './epoch.ts'

@@ -1,6 +1,6 @@
-import type { CallOptions } from '../caller.ts'
-import type { NameScope } from '../scoped-name.ts'
-import type { Sequence, SequenceNumber } from '../sequence.ts'
+import type { NameScope } from '../locks/scoped-name.ts'
+import type { Sequence, SequenceNumber } from '../numbers/sequence.ts'
+import type { CallOptions } from '../session/caller.ts'
 import type { Transaction } from './transaction.ts'
 
 /**

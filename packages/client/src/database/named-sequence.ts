@@ -1,7 +1,7 @@
-import { checkOptions } from '../call-options.ts'
-import type { Caller, CallOptions } from '../caller.ts'
 import { RefusedError } from '../errors.ts'
-import { type Reservation, Sequence, type SequenceTerms } from '../sequence.ts'
+import { type Reservation, Sequence, type SequenceTerms } from '../numbers/sequence.ts'
+import { checkOptions } from '../session/call-options.ts'
+import type { Caller, CallOptions } from '../session/caller.ts'
 
 /**
  * The owner (holder) name that the client sends when the program draws a number by sequence name, without naming an

@@ -1,4 +1,4 @@
-import type { Random } from '../random.ts'
+import type { Random } from '../runtime/random.ts'
 import { originalInUse } from './mistakes.ts'
 import type { Connection } from './sql.ts'
 import { NumberTable } from './table.ts'

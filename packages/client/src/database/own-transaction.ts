@@ -1,5 +1,5 @@
-import type { Caller } from '../caller.ts'
-import type { Reservation } from '../sequence.ts'
+import type { Reservation } from '../numbers/sequence.ts'
+import type { Caller } from '../session/caller.ts'
 import type { Block } from './draw-many.ts'
 import { isTableTooNew } from './driver-errors.ts'
 import { transactionFailed, transactionLost } from './mistakes.ts'

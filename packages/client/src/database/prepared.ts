@@ -1,4 +1,4 @@
-import { systemRandom } from '../random.ts'
+import { systemRandom } from '../runtime/random.ts'
 import { bind, PG_READING, type Values } from './sql.ts'
 import { randomId } from './table.ts'
 

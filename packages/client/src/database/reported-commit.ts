@@ -1,5 +1,5 @@
-import type { Caller } from '../caller.ts'
-import type { Reservation } from '../sequence.ts'
+import type { Reservation } from '../numbers/sequence.ts'
+import type { Caller } from '../session/caller.ts'
 import { type Epoch, hasLostNothing, type IntactEpoch } from './epoch.ts'
 import { keepInDoubt, type Result, type Settlement } from './settle.ts'
 

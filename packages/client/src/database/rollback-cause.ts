@@ -1,4 +1,4 @@
-import type { Reservation } from '../sequence.ts'
+import type { Reservation } from '../numbers/sequence.ts'
 import type { Dialect } from './dialects.ts'
 import { violationOf } from './driver-errors.ts'
 import { type Connection, rawRowsOf, select } from './sql.ts'

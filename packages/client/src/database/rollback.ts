@@ -1,4 +1,4 @@
-import { delay, performance, setImmediate } from '../real-time.ts'
+import { delay, performance, setImmediate } from '../runtime/real-time.ts'
 import { isRolledBack } from './driver-errors.ts'
 import { transactionEnded } from './mistakes.ts'
 import { type Foreign, has } from './shape.ts'

@@ -1,4 +1,4 @@
-import type { Random } from '../random.ts'
+import type { Random } from '../runtime/random.ts'
 import { type Dialect, isSqlite, type SessionSql, sessionSqlOf } from './dialects.ts'
 import { type Epoch, epochOf, type IntactEpoch } from './epoch.ts'
 import {

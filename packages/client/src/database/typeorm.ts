@@ -1,6 +1,6 @@
-import type { CallOptions } from '../caller.ts'
 import { TrancaError } from '../errors.ts'
-import type { Sequence } from '../sequence.ts'
+import type { Sequence } from '../numbers/sequence.ts'
+import type { CallOptions } from '../session/caller.ts'
 import { requireAwait, requireAwaitMany, throwIfReadWithoutAwait } from './awaited.ts'
 import { notInTransaction } from './mistakes.ts'
 import type { DrawOptions } from './named-sequence.ts'

@@ -1,7 +1,7 @@
 import { counterKey, isValue, successor } from '@tranca/protocol'
 import { isNearEnd } from '@tranca/protocol/internal'
+import type { SequenceSpec } from '../numbers/sequence.ts'
 import type { ResultOf } from '../operations.ts'
-import type { SequenceSpec } from '../sequence.ts'
 import type { Origin } from './database-tables.ts'
 import { periodAt } from './number-form.ts'
 

@@ -3,7 +3,7 @@ import { sessionSqlOf } from '../database/dialects.ts'
 import type { OpenTransaction } from '../database/emergency-draws.ts'
 import { type Connection, literal, select, selectNumber } from '../database/sql.ts'
 import { TrancaError } from '../errors.ts'
-import type { SequenceSpec } from '../sequence.ts'
+import type { SequenceSpec } from '../numbers/sequence.ts'
 
 // The tables and SQL statements that emergency mode uses in the application's database. The issued numbers themselves
 // are rows of another table, `tranca_numbers`. Its unique key prevents a process in an emergency and a process that

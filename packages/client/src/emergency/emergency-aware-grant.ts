@@ -1,7 +1,7 @@
-import type { CallOptions } from '../caller.ts'
 import { type HeldLossReason, isRevocation, lossError, reasonOf } from '../holding/loss.ts'
-import type { Grant, GrantStatus, LicenseOptions, Wanted } from '../license.ts'
-import type { Session } from '../session.ts'
+import type { Grant, GrantStatus, LicenseOptions, Wanted } from '../licenses/license.ts'
+import type { CallOptions } from '../session/caller.ts'
+import type { Session } from '../session/session.ts'
 
 /**
  * A license grant that stays held while the cluster is unreachable. If its session was lost, or the license was granted

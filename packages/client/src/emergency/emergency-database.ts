@@ -7,7 +7,7 @@ import { NumberTable, randomId } from '../database/table.ts'
 import { TableCheck } from '../database/table-check.ts'
 import type { Transaction } from '../database/transaction.ts'
 import { RefusedError, TrancaError } from '../errors.ts'
-import type { Session } from '../session.ts'
+import type { Session } from '../session/session.ts'
 import { prepareSequence, settleDatabase, unbindSequence } from './database-numbers.ts'
 import { createTables } from './database-tables.ts'
 

@@ -1,9 +1,6 @@
 import { type EventEmitter, setMaxListeners } from 'node:events'
 import { dirname } from 'node:path'
 import { limits as wireLimits } from '@tranca/protocol'
-import { anySignal } from '../any-signal.ts'
-import type { CallOptions } from '../caller.ts'
-import { type Clock, systemClock } from '../clock.ts'
 import {
   AbortedError,
   ClosedError,
@@ -12,13 +9,16 @@ import {
   SessionLostError,
   TrancaError,
 } from '../errors.ts'
-import type { Grant, LicenseOptions, Wanted } from '../license.ts'
+import type { Grant, LicenseOptions, Wanted } from '../licenses/license.ts'
 import { delayMaxMs } from '../limits.ts'
 import { type SessionOptions, TTL_DEFAULT_MS, within } from '../options.ts'
-import { systemRandom } from '../random.ts'
-import { wallNow } from '../real-time.ts'
-import type { Session } from '../session.ts'
-import { SessionSeries } from '../sessions.ts'
+import { anySignal } from '../runtime/any-signal.ts'
+import { type Clock, systemClock } from '../runtime/clock.ts'
+import { systemRandom } from '../runtime/random.ts'
+import { wallNow } from '../runtime/real-time.ts'
+import type { CallOptions } from '../session/caller.ts'
+import type { Session } from '../session/session.ts'
+import { SessionSeries } from '../session/sessions.ts'
 import { EmergencyAwareGrant } from './emergency-aware-grant.ts'
 import { EmergencyDatabase, type EmergencyDatabaseOptions } from './emergency-database.ts'
 import type { EmergencyNumber } from './journal.ts'

@@ -1,5 +1,5 @@
 import { InvalidRequestError, RefusedError } from '../errors.ts'
-import type { Session } from '../session.ts'
+import type { Session } from '../session/session.ts'
 import type { EmergencyNumber } from './journal.ts'
 import { branchKey, type NumberRecord, reportsOf } from './journal-reports.ts'
 import type { Memory } from './memory.ts'

@@ -1,5 +1,5 @@
 import { limits, withoutBlankEnds } from '@tranca/protocol'
-import type { SequenceSpec } from '../sequence.ts'
+import type { SequenceSpec } from '../numbers/sequence.ts'
 import type { EmergencyNumber } from './journal.ts'
 import { normalize, periodAt } from './number-form.ts'
 import type { NumberReport } from './settle.ts'

@@ -1,5 +1,5 @@
 import { statSync } from 'node:fs'
-import type { Session } from '../session.ts'
+import type { Session } from '../session/session.ts'
 import { Journal, type JournalEvent, markSettled, readLines, unsettledJournals } from './journal.ts'
 import type { JournalNumbers } from './journal-numbers.ts'
 import type { NumberRecord } from './journal-reports.ts'

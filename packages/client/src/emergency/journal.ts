@@ -10,7 +10,7 @@ import {
 } from 'node:fs'
 import { join } from 'node:path'
 import { StringDecoder } from 'node:string_decoder'
-import type { SequenceSpec } from '../sequence.ts'
+import type { SequenceSpec } from '../numbers/sequence.ts'
 
 const SUFFIX = '.emergency'
 const SETTLED = '.settled'

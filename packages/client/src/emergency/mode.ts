@@ -1,5 +1,5 @@
 import { setMaxListeners } from 'node:events'
-import type { Clock, Timer } from '../clock.ts'
+import type { Clock, Timer } from '../runtime/clock.ts'
 import { type FoundEmergency, findEmergency } from './emergency-file.ts'
 import type { Memory } from './memory.ts'
 

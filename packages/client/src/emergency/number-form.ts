@@ -1,7 +1,7 @@
 import { dayOf } from '@tranca/license-key'
 import { isValue } from '@tranca/protocol'
 import { namesPeriod, splitPeriodPrefix } from '@tranca/protocol/internal'
-import type { SequenceSpec } from '../sequence.ts'
+import type { SequenceSpec } from '../numbers/sequence.ts'
 
 const periodLengths = { never: 0, year: 4, month: 7, day: 10 } as const
 /**

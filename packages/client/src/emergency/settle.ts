@@ -1,7 +1,7 @@
 import { limits } from '@tranca/protocol'
+import type { SequenceSpec } from '../numbers/sequence.ts'
 import type { ResultOf } from '../operations.ts'
-import type { SequenceSpec } from '../sequence.ts'
-import type { Session } from '../session.ts'
+import type { Session } from '../session/session.ts'
 
 /** The report for the cluster about the numbers that one counter issued while the cluster was unreachable. */
 export interface NumberReport {

@@ -1,7 +1,7 @@
 import { basename } from 'node:path'
 import { limits } from '@tranca/protocol'
 import type { RequestOf } from '../operations.ts'
-import type { Session } from '../session.ts'
+import type { Session } from '../session/session.ts'
 import { type JournalLine, readLines } from './journal.ts'
 
 type Hour = RequestOf<'license.emergencyUse'>['hours'][number]

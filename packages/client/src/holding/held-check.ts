@@ -1,6 +1,6 @@
 import { limits } from '@tranca/protocol'
-import type { Clock, Timer } from '../clock.ts'
 import type { AnyRequest, RequestOf, ResultOf } from '../operations.ts'
+import type { Clock, Timer } from '../runtime/clock.ts'
 import type { Holding } from './holding.ts'
 
 export type AskHeld = (

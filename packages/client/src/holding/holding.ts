@@ -1,4 +1,4 @@
-import type { Timer } from '../clock.ts'
+import type { Timer } from '../runtime/clock.ts'
 import type { HeldKind } from './loss.ts'
 
 /** The description of a resource that the cluster has just granted, such as a lock or a license. */

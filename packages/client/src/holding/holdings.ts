@@ -1,10 +1,10 @@
-import { type Clock, systemClock } from '../clock.ts'
 import { defaultLimits, delayMaxMs } from '../limits.ts'
+import { LockQueue } from '../locks/lock-queue.ts'
 import type { AnyRequest, RequestOf, ResultOf } from '../operations.ts'
-import { unrefClock } from '../unref.ts'
+import { type Clock, systemClock } from '../runtime/clock.ts'
+import { unrefClock } from '../runtime/unref.ts'
 import { type AskHeld, HeldCheck } from './held-check.ts'
 import { type Granted, Holding } from './holding.ts'
-import { LockQueue } from './lock-queue.ts'
 import { type HeldKind, lossError, notHeldCodes } from './loss.ts'
 
 export interface HoldingsOptions {

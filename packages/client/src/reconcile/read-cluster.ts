@@ -1,4 +1,4 @@
-import { collect } from '../lists.ts'
+import { collect } from '../admin/lists.ts'
 import type { ResultOf } from '../operations.ts'
 import { type Compared, type CounterState, compare, type Gap, type Rules } from './compare.ts'
 import type { Pile } from './pile.ts'

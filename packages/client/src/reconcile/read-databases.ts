@@ -1,4 +1,4 @@
-import type { Reader } from '../lists.ts'
+import type { Reader } from '../admin/lists.ts'
 import type { ResultOf } from '../operations.ts'
 
 export type Database = ResultOf<'sequence.databases'>['databases'][number]

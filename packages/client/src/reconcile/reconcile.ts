@@ -1,4 +1,4 @@
-import { wallNow } from '../real-time.ts'
+import { wallNow } from '../runtime/real-time.ts'
 import type { Spec } from './cells.ts'
 import type { Fault, Rules } from './compare.ts'
 import { DOUBT_AGE_MS, hasLossSince, verdictOf } from './doubts.ts'

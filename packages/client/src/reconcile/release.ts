@@ -1,7 +1,7 @@
 import { limits, successor } from '@tranca/protocol'
 import { reaches } from '@tranca/protocol/internal'
+import { collect } from '../admin/lists.ts'
 import { RefusedError } from '../errors.ts'
-import { collect } from '../lists.ts'
 import type { Spec } from './cells.ts'
 import type { Fault, Gap, Range } from './compare.ts'
 import { reportDocumented } from './missing-rows.ts'

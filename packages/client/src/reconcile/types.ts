@@ -1,5 +1,5 @@
 import type { ResultOf } from '../operations.ts'
-import type { Session } from '../session.ts'
+import type { Session } from '../session/session.ts'
 import type { NumberState } from './states.ts'
 
 export type Requester = Pick<Session, 'request' | 'namespace'>

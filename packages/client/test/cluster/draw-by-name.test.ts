@@ -3,8 +3,8 @@ import { Connector, type Query } from '@tranca/client'
 import { startDevCluster } from '@tranca/dev-cluster'
 import { Postgres } from '@tranca/drills/postgres'
 import t from 'tap'
-import type { Caller } from '../../src/caller.ts'
 import { sequenceOf } from '../../src/database/named-sequence.ts'
+import type { Caller } from '../../src/session/caller.ts'
 
 t.setTimeout(120_000)
 

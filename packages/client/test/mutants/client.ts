@@ -7,7 +7,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'giving-back-not-awaited',
     bug: 'all licenses go back at once: the answer is returned, not awaited, so each place is free again at once',
-    file: `${src}/giving-back.ts`,
+    file: `${src}/licenses/giving-back.ts`,
     find: 'return await this.#send(request)',
     replace: 'return this.#send(request)',
     catchers: ['table:client/licenses'],
@@ -15,7 +15,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'giving-back-place-lost',
     bug: 'a license that cannot be given back keeps its place for ever, until none goes back any more',
-    file: `${src}/giving-back.ts`,
+    file: `${src}/licenses/giving-back.ts`,
     find: '    try {\n      return await this.#send(request)\n    } finally {',
     replace: '    const answer = await this.#send(request)\n    try {\n      return answer\n    } finally {',
     catchers: ['table:client/licenses'],
@@ -23,7 +23,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'giving-back-place-twice',
     bug: 'a place that is given on counts as free as well: with each, more go back at a time',
-    file: `${src}/giving-back.ts`,
+    file: `${src}/licenses/giving-back.ts`,
     find: '      if (next === undefined) this.#inFlight--\n      else next()',
     replace: '      this.#inFlight--\n      next?.()',
     catchers: ['table:client/licenses'],
@@ -31,7 +31,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'beside-license-left-in-queue',
     bug: 'work beside a check-out fails, and the request for the license stays in the queue',
-    file: `${src}/beside-license.ts`,
+    file: `${src}/licenses/beside-license.ts`,
     find: '    unwanted.abort(error)\n',
     replace: '',
     catchers: ['table:client/licenses'],
@@ -39,7 +39,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'beside-license-kept',
     bug: 'work beside a check-out fails, and a license that was granted is not given back',
-    file: `${src}/beside-license.ts`,
+    file: `${src}/licenses/beside-license.ts`,
     find: '      (grant) => grant.releaseSoon(),',
     replace: '      () => undefined,',
     catchers: ['table:client/licenses'],
@@ -47,7 +47,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'beside-license-refusal-unheard',
     bug: 'a refusal that comes while the work beside it goes on ends the process, as a rejection that nobody handles',
-    file: `${src}/beside-license.ts`,
+    file: `${src}/licenses/beside-license.ts`,
     find: '  licensed.catch(() => undefined)\n',
     replace: '',
     catchers: ['table:client/licenses'],
@@ -55,7 +55,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'beside-license-lost-unnoticed',
     bug: 'a result is given although its license was lost while the work went on',
-    file: `${src}/beside-license.ts`,
+    file: `${src}/licenses/beside-license.ts`,
     find: '  grant.signal.throwIfAborted()\n',
     replace: '',
     catchers: ['table:client/licenses'],
@@ -79,7 +79,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'sleep-does-not-count',
     bug: 'after a sleep, a session is given the time that it had left before',
-    file: `${src}/deadline.ts`,
+    file: `${src}/session/deadline.ts`,
     find: 'this.#lostMs - sleptMs',
     replace: 'this.#lostMs',
     catchers: ['table:client/holdings'],
@@ -87,7 +87,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'farewell-stops-at-refusal',
     bug: 'the farewell of a session that was given up stops where a node is busy, or knows no leader',
-    file: `${src}/lost-session-closer.ts`,
+    file: `${src}/session/lost-session-closer.ts`,
     find: "if (answer.kind === 'refused' && retryElsewhereCauses.has(answer.cause)) {",
     replace: "if (answer.kind === 'refused' && answer.cause === 'notLeader') {",
     catchers: ['table:client/session'],
@@ -95,7 +95,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'farewell-under-used-number',
     bug: 'the farewell is sent under a number that the session has used: it is refused as stale, and the locks stay',
-    file: `${src}/lost-session-closer.ts`,
+    file: `${src}/session/lost-session-closer.ts`,
     find: 'this.#pendingId = Number.MAX_SAFE_INTEGER',
     replace: 'this.#pendingId = 1',
     catchers: ['table:client/session'],
@@ -103,7 +103,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'farewell-not-begun-anew',
     bug: 'a farewell whose leader goes between resume and close never closes the session',
-    file: `${src}/lost-session-closer.ts`,
+    file: `${src}/session/lost-session-closer.ts`,
     find: "          this.#pendingOperation = 'session.resume'\n          this.#pendingId",
     replace: '          this.#pendingId',
     catchers: ['table:client/session'],
@@ -111,7 +111,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'farewell-without-end',
     bug: 'a client that gave its session up looks for the cluster for ever',
-    file: `${src}/lost-session-closer.ts`,
+    file: `${src}/session/lost-session-closer.ts`,
     find: 'clock.setTimer(() => this.stop(), ',
     replace: 'clock.setTimer(() => undefined, ',
     catchers: ['table:client/session'],
@@ -127,7 +127,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'client-deadline-unchecked',
     bug: 'a deadline that no timer can keep is over at once',
-    file: `${src}/call-options.ts`,
+    file: `${src}/session/call-options.ts`,
     find: 'deadlineMs >= 0 && deadlineMs <= delayMaxMs',
     replace: 'deadlineMs !== null',
     catchers: ['table:client/options'],
@@ -135,7 +135,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'client-spoiled-request-ends-link',
     bug: 'a request that cannot be sent again ends the connection, and all others with it',
-    file: `${src}/request-table.ts`,
+    file: `${src}/session/request-table.ts`,
     find: '      this.#requests.delete(pending.id)\n      pending.reject(error as Error)\n',
     replace: '      throw error\n',
     catchers: ['table:client/options'],
@@ -143,7 +143,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'farewell-in-the-margin',
     bug: 'a session that was given up is closed at the cluster while the application still ends what it does',
-    file: `${src}/lost-session-closer.ts`,
+    file: `${src}/session/lost-session-closer.ts`,
     find: 'this.#closeAtMs = settings.clock.now() + times.beginsMs',
     replace: 'this.#closeAtMs = 0',
     catchers: ['table:client/lost-sessions'],
@@ -151,7 +151,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'client-hurries-a-handshake',
     bug: 'a client gives a TLS handshake up as early as a lost packet, and begins it again and again',
-    file: `${src}/dialer.ts`,
+    file: `${src}/transport/dialer.ts`,
     find: '    if (link.isReached) return',
     replace: '    if (link.isReached && failures < 0) return',
     catchers: ['table:client/session'],
@@ -159,7 +159,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'client-drops-handshakes',
     bug: 'each word of a busy leader ends the TLS handshakes with the others, and each silence begins them again',
-    file: `${src}/leader-search.ts`,
+    file: `${src}/transport/leader-search.ts`,
     find: "'suspecting' || link !== this.#leader) return\n    this.#status = 'following'\n",
     replace:
       "'suspecting' || link !== this.#leader) return\n    this.#status = 'following'\n    this.#dropDials()\n",
@@ -168,7 +168,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'client-learns-no-patience',
     bug: 'a busy leader that always answers after all is suspected as soon as before',
-    file: `${src}/leader-silence.ts`,
+    file: `${src}/transport/leader-silence.ts`,
     find: 'Math.min(this.#falseAlarms + 1, ',
     replace: 'Math.min(0, ',
     catchers: ['table:client/session'],
@@ -176,7 +176,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'standby-relayed',
     bug: 'after half a second, members that stand by are asked to relay to a leader that is connected itself',
-    file: `${src}/leader-search.ts`,
+    file: `${src}/transport/leader-search.ts`,
     find: ' && !this.#book.isReached(link.leader)',
     replace: '',
     catchers: ['table:client/standby'],
@@ -184,7 +184,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'client-follows-stale-term',
     bug: 'a member that names a leader of an earlier term takes the session away from the present one',
-    file: `${src}/terms.ts`,
+    file: `${src}/transport/terms.ts`,
     find: 'compareTerms(witness, current) > 0',
     replace: 'compareTerms(witness, current) !== 0',
     catchers: ['table:client/standby'],
@@ -192,7 +192,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'standby-twice',
     bug: 'a member that is known by two addresses gets a standby connection at each',
-    file: `${src}/standbys.ts`,
+    file: `${src}/transport/standbys.ts`,
     find: 'nodes.has(link.node) || nodes.size',
     replace: 'nodes.size',
     catchers: ['table:client/standby'],

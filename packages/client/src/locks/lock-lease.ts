@@ -1,0 +1,243 @@
+import { createHash } from 'node:crypto'
+import { limits } from '@tranca/protocol'
+import { InvalidRequestError, RefusedError } from '../errors.ts'
+import { isTrancaError } from '../known-errors.ts'
+import {
+  type AnyRequest,
+  checkEncodable,
+  detachedCall,
+  type RequestOf,
+  type ResultOf,
+} from '../operations.ts'
+import type { Clock } from '../runtime/clock.ts'
+import type { Random } from '../runtime/random.ts'
+import { checkCallOptions, checkOptions, withNormalizedWait } from '../session/call-options.ts'
+import type { Caller, CallOptions } from '../session/caller.ts'
+import { listOfNames } from './scoped-name.ts'
+
+// The owner name under which every lock lease (a lock held for a fixed time) is acquired.
+//
+// Each lease has its own session, which has no connection. All clients derive the same session from the same key and
+// lock names: see docs/scheduled-jobs.md. Until `lock.lease` sets the duration, this session expires two seconds after
+// its last request. So a call that fails or crashes halfway needs no cleanup.
+
+const HOLDER = 'lease'
+const HEARTBEAT_MS = 500
+/**
+ * The limit on attempts to acquire a lock lease. It applies only once the call's `waitMs` is used up. Retries are
+ * needed because the session that holds the lease may expire between two requests, for example during a change of
+ * leader.
+ */
+const TRIES_MAX = 3
+
+type Step = 'lock.acquire' | 'lock.lease' | 'session.renew' | 'session.close'
+
+export interface LockLeaseOptions {
+  /**
+   * Any text that identifies the holder of the lease. `LockLease` objects with the same lock names and key are the same
+   * holder, even in different processes. Default: a new random key.
+   */
+  readonly key?: string | undefined
+}
+
+export interface AcquireLeaseOptions extends CallOptions {
+  /** How long to wait in the queue for the lock, at most 24 h. Default: 0, which does not wait. */
+  readonly waitMs?: number
+}
+
+/**
+ * An exclusive lock that is held for a fixed time, independently of the process. It survives `close()` and a crash.
+ *
+ * ```ts
+ * if (await tranca.lockLease('nightly').tryAcquire(3_600_000)) await nightly()
+ * ```
+ */
+export class LockLease {
+  readonly names: readonly string[]
+  /**
+   * The key that identifies the holder of the lease. With this key and the same lock names, another process can renew
+   * or release the lease. If the cluster requires credentials, both processes must authenticate under the same name.
+   */
+  readonly key: string
+  readonly #caller: Caller
+  readonly #clock: Clock
+  readonly #random: Random
+  readonly #sessionKey: Uint8Array
+  #token = 0
+
+  /** @throws InvalidRequestError if the options or the key are invalid */
+  constructor(
+    { caller, clock, random }: { readonly caller: Caller; readonly clock: Clock; readonly random: Random },
+    names: string | readonly string[],
+    options: LockLeaseOptions = {},
+  ) {
+    checkOptions('lock.lease', options, '{ key }')
+    const { key = Buffer.from(random.bytes(limits.sessionKeySize)).toString('hex') } = options
+    if (typeof key !== 'string' || key === '') {
+      const detail = { field: 'key', value: key === '' ? 'an empty text' : typeof key, expected: 'a text' }
+      throw new InvalidRequestError('lock.lease', `key: ${detail.value} given, expected a text`, { detail })
+    }
+    this.#caller = caller
+    this.#clock = clock
+    this.#random = random
+    this.names = [...new Set(listOfNames('lock.lease', names))]
+    this.key = key
+    const identity = [caller.namespace, key, ...[...this.names].sort()].join('\0')
+    this.#sessionKey = createHash('sha256').update(identity).digest().subarray(0, limits.sessionKeySize)
+  }
+
+  /** The fencing token from the last `acquire` or `renew` on this object, or 0 before the first of these calls. */
+  get token(): number {
+    return this.#token
+  }
+
+  /**
+   * Locks all names of the lease, or none. The lease lasts `durationMs` from the grant: at least 2 s, and at most 24 h.
+   * If the same key already holds the lease, the duration starts again. After an error other than a refusal, the lease
+   * may be held; call {@link release} to end it.
+   *
+   * @throws RefusedError `held`, `timeout`, `lockDelay`
+   */
+  async acquire(durationMs: number, given: AcquireLeaseOptions = {}): Promise<void> {
+    checkOptions('lock.acquire', given, '{ waitMs }')
+    const { waitMs = 0, ...options } = given
+    const lease = this.#leaseOf(durationMs)
+    const optionsLeft = this.#countDown('lock.acquire', options)
+    const locks = this.names.map((name) => ({ name, mode: 'exclusive' }) as const)
+    const beganMs = this.#clock.now()
+    const waitLeft = () => (waitMs > 0 ? Math.max(1, beganMs + waitMs - this.#clock.now()) : waitMs)
+    for (let tries = 1; ; tries++) {
+      const wanted = {
+        op: 'lock.acquire',
+        owner: HOLDER,
+        locks,
+        waitMs: Math.min(waitMs, waitLeft()),
+      } as const
+      const request = withNormalizedWait(wanted) as RequestOf<'lock.acquire'>
+      checkEncodable(request)
+      const session = await this.#begin(optionsLeft())
+      try {
+        await this.#awaitWithHeartbeat(session, this.#call(session, request, optionsLeft()))
+        // Send the request that sets the lease's duration without the caller's signal and deadline. An abort at this
+        // point would report an error while the lease might be held for hours.
+        this.#token = (await this.#call(session, lease, {})).token
+        return
+      } catch (error) {
+        const mayWait = waitMs === -1 || waitLeft() > 1
+        if (!isTrancaError(error, 'sessionUnknown') || (tries >= TRIES_MAX && !mayWait)) throw error
+      }
+    }
+  }
+
+  /**
+   * Acquires the lease like {@link acquire} and returns true. Returns false instead of throwing if another holder has
+   * one of the lock names.
+   */
+  async tryAcquire(durationMs: number, options: AcquireLeaseOptions = {}): Promise<boolean> {
+    try {
+      await this.acquire(durationMs, options)
+      return true
+    } catch (error) {
+      if (isTrancaError(error, 'held', 'timeout', 'lockDelay')) return false
+      throw error
+    }
+  }
+
+  /**
+   * Sets the lease to end `durationMs` from now, which may shorten or extend it. Any duration below 2 s, including 0
+   * and negative values, is treated as 2 s.
+   *
+   * @throws RefusedError `notHolder` if the lease has ended: another holder may have had the locks since then
+   */
+  async renew(durationMs: number, options: CallOptions = {}): Promise<void> {
+    const request = this.#leaseOf(typeof durationMs === 'number' ? Math.max(1, durationMs) : durationMs)
+    const optionsLeft = this.#countDown(request.op, options)
+    const session = await this.#begin(optionsLeft())
+    try {
+      this.#token = (await this.#call(session, request, optionsLeft())).token
+    } catch (error) {
+      if (!isTrancaError(error, 'sessionUnknown')) throw error
+      throw new RefusedError(request.op, 'notHolder', { name: this.names[0], holders: [] })
+    }
+  }
+
+  /**
+   * Releases the locks that this lease's key still holds. Returns false if the key no longer held all of the names. A
+   * lease with a different key is not affected.
+   */
+  async release(options: CallOptions = {}): Promise<boolean> {
+    const request = this.#leaseOf(1)
+    const optionsLeft = this.#countDown(request.op, options)
+    const session = await this.#begin(optionsLeft())
+    let wasHeld = true
+    try {
+      // First shorten the lease to its minimum, which also checks that it is still held. If the release is interrupted
+      // after this step, the lease still ends within two seconds.
+      await this.#call(session, request, optionsLeft())
+    } catch (error) {
+      if (!isTrancaError(error, 'notHolder', 'sessionUnknown')) throw error
+      wasHeld = false
+    }
+    await this.#call(session, { op: 'session.close' }, {}).catch((error: unknown) => {
+      if (!isTrancaError(error, 'sessionUnknown')) throw error
+    })
+    return wasHeld
+  }
+
+  #leaseOf(durationMs: number): RequestOf<'lock.lease'> {
+    const whole = typeof durationMs === 'number' ? Math.ceil(durationMs) : durationMs
+    const request = { op: 'lock.lease', owner: HOLDER, names: this.names, durationMs: whole } as const
+    checkEncodable(request)
+    return request
+  }
+
+  /**
+   * Returns the id of the connectionless session that holds the lease's lock, and opens that session if it does not
+   * exist.
+   */
+  async #begin(options: CallOptions): Promise<number> {
+    const { namespace } = this.#caller
+    const terms = { namespace, client: HOLDER, installation: 'production', ttlMs: limits.ttlMinMs } as const
+    return (await this.#caller.call({ op: 'session.begin', key: this.#sessionKey, ...terms }, options))
+      .session
+  }
+
+  #call<N extends Step>(session: number, command: RequestOf<N>, options: CallOptions): Promise<ResultOf<N>> {
+    const to = { session, key: this.#sessionKey, request: this.#random.bytes(limits.sessionKeySize) }
+    const answer: Promise<unknown> = this.#caller.call(detachedCall(to, command as AnyRequest), options)
+    return answer as Promise<ResultOf<N>>
+  }
+
+  /**
+   * Waits for the response to a lock request, and meanwhile sends heartbeats for the lease's session. The request keeps
+   * its place in the queue only while that session is alive.
+   */
+  async #awaitWithHeartbeat(session: number, answer: Promise<unknown>): Promise<void> {
+    let isWaiting = true
+    const next = (): void => {
+      if (isWaiting) timer = this.#clock.setTimer(beat, HEARTBEAT_MS)
+    }
+    // Errors of the heartbeat are ignored, because the waiting lock request fails with the same error.
+    const beat = (): void => void this.#call(session, { op: 'session.renew' }, {}).then(next, next)
+    let timer = this.#clock.setTimer(beat, HEARTBEAT_MS)
+    try {
+      await answer
+    } finally {
+      isWaiting = false
+      this.#clock.clearTimer(timer)
+    }
+  }
+
+  /**
+   * Validates the options of a call that has several steps. Returns a function that gives the options for the next
+   * step, with the time that remains of the call's deadline.
+   */
+  #countDown(operation: string, options: CallOptions): () => CallOptions {
+    checkOptions(operation, options, '{ signal }')
+    const trouble = checkCallOptions(operation, options)
+    if (trouble !== undefined) throw trouble
+    const { signal, deadlineMs } = options
+    const endMs = this.#clock.now() + (deadlineMs ?? 0)
+    return () => ({ signal, deadlineMs: deadlineMs && Math.max(1, Math.ceil(endMs - this.#clock.now())) })
+  }
+}
