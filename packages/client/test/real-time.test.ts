@@ -16,7 +16,7 @@ for (const name of ['setTimeout', 'clearTimeout', 'setImmediate', 'queueMicrotas
 fake(process, 'nextTick', () => {})
 fake(globalThis, 'performance', { now: () => 0 })
 fake(globalThis, 'Date', { now: () => 0 })`
-const IMPORT = `const { systemClock } = await import('${new URL('../src/clock.js', import.meta.url)}')`
+const IMPORT = `const { systemClock } = await import('${new URL('../src/runtime/clock.js', import.meta.url)}')`
 const USE = `
 const startMs = systemClock.now()
 systemClock.clearTimer(systemClock.setTimer(() => process.exit(1), 0))

@@ -34,7 +34,7 @@ export interface ModeHandlers {
    * Reports to the cluster the numbers and licenses that were granted while it was unreachable. Calls never overlap,
    * and a failed call is retried until it succeeds.
    *
-   * @param wasAway true if this process has lost its session or was in emergency mode
+   * @param wasAway true if this process was in emergency mode
    */
   takeOver(wasAway: boolean): Promise<void>
   /** Does background work that no request waits for. It is called every `lookMs` while the cluster is available. */
@@ -113,7 +113,6 @@ export class EmergencyMode {
   /** Records that the session with the cluster is lost, together with everything that it held. */
   lost(): void {
     this.silent()
-    this.#wasAway = true
     if (this.#phase !== 'emergency') this.#setPhase('searching')
   }
 

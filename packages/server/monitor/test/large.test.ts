@@ -60,7 +60,7 @@ const admin = {
         return { grants: grants.slice(after, end), ...(end < grants.length && { next: end }) }
       }
       case 'license.usage':
-        return { rows: [] }
+        return { rows: [], installations: ['production'] }
       case 'license.denials':
         return { denials: [] }
       case 'key.show':

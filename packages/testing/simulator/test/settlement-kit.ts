@@ -2,7 +2,7 @@
 import { RefusedError } from '@tranca/client'
 import type { Requester } from '@tranca/client/internal'
 import { Ledger, type Result, restored } from '@tranca/ledger'
-import { featureLevel, levelOf, operations, type ResultOf } from '@tranca/protocol'
+import { featureLevel, operations, type ResultOf } from '@tranca/protocol'
 import {
   type Answers,
   applySettlement,
@@ -71,9 +71,9 @@ export class Company {
   readonly #largest = new Map<string, { database: number; value: string }>()
   #session = 0
 
-  constructor(level: number = featureLevel) {
+  constructor() {
     this.#lead()
-    this.ledger.applyDuty({ op: 'level.raised', level })
+    this.ledger.applyDuty({ op: 'level.raised', level: featureLevel })
     this.connect()
     const request = async (asked: { op: keyof typeof operations }) => {
       if (operations[asked.op].kind === 'command' && this.changesLeft-- <= 0) throw new Error('interrupted')
@@ -117,11 +117,7 @@ export class Company {
 
   #answer(request: { op: keyof typeof operations }): Result {
     const operation = request as never
-    const { level } = this.ledger
-    if (request.op === 'sequence.evidence' && level < 7)
-      throw new RefusedError(request.op, 'unknownOperation', {})
     if (operations[request.op].kind === 'read') return this.ledger.query(operation)
-    if (levelOf(operation) > level) throw new RefusedError(request.op, 'levelTooLow', {})
     this.pass(1)
     const [session, id] = [this.#session, this.#stamp.index]
     const acks = this.#answered.splice(0, 1, id)
@@ -234,7 +230,7 @@ export class Company {
       },
     }
     let documents = rows && (await readDocuments(this.clerk, list, options))
-    if (documents !== undefined && this.ledger.level >= 7) {
+    if (documents !== undefined) {
       // Recompute `readMs`, the time at which the document list was read, from the simulated clock alone.
       // `readDocuments` also uses the real clock for it, which would make the test nondeterministic.
       const { nowMs } = this.send({ op: 'sequence.evidence', namespace: 'erp' })

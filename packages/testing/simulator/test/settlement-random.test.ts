@@ -22,9 +22,8 @@ const keyOf = ({ sequence, company, period, number }: Omit<Document, 'database'>
   [sequence, company, period, number].join()
 
 async function play(random: Random): Promise<void> {
-  const level = random.pick([6, 7, 7])
   const loss = random.pick(['cluster', 'cluster', 'database', 'both'])
-  const erp = new Company(level)
+  const erp = new Company()
   const draws = loss === 'cluster' ? ALL : WITH_TABLES
   const work = (some: typeof WITH_TABLES) => {
     const open = Array.from({ length: random.integer(1, 20) }, () => erp.reserve(...random.pick(some)))
@@ -81,11 +80,7 @@ async function play(random: Random): Promise<void> {
     const scope = { company: one.company, branch: '', period: one.period }
     const { gaps } = erp.send({ op: 'sequence.gaps', namespace: 'erp', name: one.sequence, scope })
     const isGap = gaps.some(({ from, to, filing }) => from <= one.number && one.number <= to && !filing)
-    equal(
-      isGap,
-      !stored.has(keyOf(one)),
-      `${keyOf(one)} is a gap exactly if its document is lost (${loss}, level ${level})`,
-    )
+    equal(isGap, !stored.has(keyOf(one)), `${keyOf(one)} is a gap exactly if its document is lost (${loss})`)
   }
 }
 

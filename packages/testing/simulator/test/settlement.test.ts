@@ -12,9 +12,9 @@ const RELEASED = ['advance nf 10', 'used nf 6-10', 'release nf 10']
 /** The backup has the invoices 1 to 5, and the ERP has 1 to 10. */
 function afterRestore(
   draw: Draw = {},
-  { before = (_: Company): unknown => 0, lost = (_: Company): unknown => 0, level = 7 } = {},
+  { before = (_: Company): unknown => 0, lost = (_: Company): unknown => 0 } = {},
 ) {
-  const erp = new Company(level)
+  const erp = new Company()
   erp.post('nf', 5, draw)
   before(erp)
   const restore = erp.backUpCluster()
@@ -26,8 +26,8 @@ function afterRestore(
 }
 
 /** The database has lost the invoices 6 to 8. */
-function afterFailover(level = 7) {
-  const erp = new Company(level)
+function afterFailover() {
+  const erp = new Company()
   erp.post('nf', 5, TABLE)
   const restore = erp.backUpDatabases()
   erp.post('nf', 3, TABLE)
@@ -171,35 +171,29 @@ t.test('a list from after the restore stays new when a table is checked later', 
 })
 
 t.test('without a table, only a person knows that a list is new', async (t) => {
-  for (const level of [6, 7]) {
-    const erp = afterRestore({}, { level })
-    t.match(await erp.settle(erp.documents.slice(0, 8)), { ...refused('unproven'), asks: [/^latest$/] })
-    t.match(await erp.settle(erp.documents.slice(0, 3), SURE), refused('lacksNewest nf 4-5'))
-    t.strictSame(await erp.settle(erp.documents, SURE), settled(...RELEASED, 'open'))
-    t.strictSame([await erp.settle(erp.documents), erp.post('nf')], [settled(), 11])
-  }
+  const erp = afterRestore({})
+  t.match(await erp.settle(erp.documents.slice(0, 8)), { ...refused('unproven'), asks: [/^latest$/] })
+  t.match(await erp.settle(erp.documents.slice(0, 3), SURE), refused('lacksNewest nf 4-5'))
+  t.strictSame(await erp.settle(erp.documents, SURE), settled(...RELEASED, 'open'))
+  t.strictSame([await erp.settle(erp.documents), erp.post('nf')], [settled(), 11])
 })
 
 t.test(
   'a real loss of the newest documents becomes a gap, and a list from before it is not believed',
   async (t) => {
-    for (const level of [6, 7]) {
-      const erp = afterFailover(level)
-      t.match(await erp.settle(), { left: ['lost nf 6-8'] })
-      t.match(await erp.settle(erp.commits), refused('unproven'))
-      t.match(
-        await erp.settle(erp.documents.slice(0, 4)),
-        refused(`${level === 6 ? 'lacksNewest' : 'lacksCommitted'} nf 5-5`),
-      )
-      t.strictSame(await erp.settle(erp.documents), settled('gap nf 6-8'))
-      t.match(await erp.settle(erp.commits), refused('unproven'))
-      t.strictSame(await erp.settle(erp.commits.slice(0, 6), SURE), settled('used nf 6-6'), 'entered again')
-    }
     const erp = afterFailover()
-    erp.post('nf', 1, TABLE)
-    t.match(await erp.settle(erp.documents.slice(0, 5)), refused('lacksNewest nf 9-9'))
+    t.match(await erp.settle(), { left: ['lost nf 6-8'] })
+    t.match(await erp.settle(erp.commits), refused('unproven'))
+    t.match(await erp.settle(erp.documents.slice(0, 4)), refused('lacksCommitted nf 5-5'))
+    t.strictSame(await erp.settle(erp.documents), settled('gap nf 6-8'))
+    t.match(await erp.settle(erp.commits), refused('unproven'))
+    t.strictSame(await erp.settle(erp.commits.slice(0, 6), SURE), settled('used nf 6-6'), 'entered again')
+
+    const later = afterFailover()
+    later.post('nf', 1, TABLE)
+    t.match(await later.settle(later.documents.slice(0, 5)), refused('lacksNewest nf 9-9'))
     t.strictSame(
-      await erp.settle(erp.commits),
+      await later.settle(later.commits),
       settled('found nf 6-8'),
       'a later document shows that it is new',
     )
@@ -371,8 +365,14 @@ t.test('the report of a late client ends while the counter works', async (t) => 
 })
 
 t.test('only what was shown is applied', async (t) => {
-  const erp = afterRestore(TABLE, { level: 6 })
-  const shown = await erp.plan(erp.documents.slice(0, 8), SURE)
+  const erp = new Company()
+  erp.post('nf', 5, TABLE)
+  const restore = erp.backUpCluster()
+  erp.post('nf', 5, TABLE)
+  // No program has checked its table yet, so nothing shows that the list lacks the last two invoices.
+  restore()
+  const shown = await erp.plan(erp.documents.slice(0, 8), { ...SURE, ...LATEST })
+  t.ok(brief(shown.plan.steps).includes('release nf 8'))
   erp.reportCommitted()
   t.strictSame((await applySettlement(erp.clerk, shown, { owner: 'clerk' })).done, [])
   t.equal(erp.post('nf', 1, TABLE), 'sequenceHeld')

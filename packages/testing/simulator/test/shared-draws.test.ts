@@ -1,17 +1,14 @@
 // Users of one session draw in the same turn, from real members.
 import { connect, type Reservation, type TrancaError } from '@tranca/client'
-import { decodeRequest, FrameReader, featureLevel } from '@tranca/protocol'
+import { decodeRequest, FrameReader } from '@tranca/protocol'
 import t, { type Test } from 'tap'
 import { Outage, padded, SPEC } from './scene/outage.ts'
 
 const USERS = ['ana', 'bia', 'caio']
 const NUMBERS = [1, 2, 3].map(padded)
 
-async function applicationServer(
-  t: Test,
-  { level = featureLevel as number, size = 1, start = padded(1) } = {},
-) {
-  const scene = new Outage(1, t.testdir(), { size, level })
+async function applicationServer(t: Test, { size = 1, start = padded(1) } = {}) {
+  const scene = new Outage(1, t.testdir(), { size })
   await scene.ready()
   const host = scene.world.addHost('erp')
   const options = scene.optionsOf(host)
@@ -139,13 +136,6 @@ await t.test('after a failover the request is repeated, and draws nothing twice'
   t.strictSame(await outcomes(draws), NUMBERS)
   t.strictSame(await outcomes([draw('next')]), [padded(4)])
   t.strictSame(requests, ['ana+bia+caio', 'ana+bia+caio', 'next'])
-})
-
-await t.test('a cluster of level 6 serves the first, and then gets single draws', async (t) => {
-  const { requests, draw, outcomes } = await applicationServer(t, { level: 6, size: 3 })
-  t.strictSame(await outcomes(USERS.map((user) => draw(user))), NUMBERS)
-  t.strictSame(await outcomes(USERS.map((user) => draw(user))), [4, 5, 6].map(padded))
-  t.strictSame(requests, ['ana+bia+caio', 'bia', 'caio', ...USERS])
 })
 
 await t.test('the end of the session fails every draw', async (t) => {

@@ -153,10 +153,7 @@ export async function queuedLocks(admin: Admin): Promise<readonly Holding[] | un
   return withAllHolders(admin, rows)
 }
 
-export function counterRow(
-  namespace: string,
-  counter: ResultOf<'sequence.list'>['sequences'][number],
-): Counter {
+function counterRow(namespace: string, counter: ResultOf<'sequence.list'>['sequences'][number]): Counter {
   const { company, branch, period } = counter.scope
   // Rows with the same name are in the order of their ids.
   const order = encodeURIComponent(`${company} ${branch} ${period} `)
