@@ -103,7 +103,7 @@ export async function deleteDefinition(query: Connection, key: string): Promise<
 
 /**
  * Returns the closures of a sequence (its closed periods and removed counters). Each closure has its own row, because
- * they would not all fit into the row of the definition, and an older client would overwrite them there.
+ * they would not all fit into the row of the definition.
  */
 export async function readClosures(
   query: Connection,

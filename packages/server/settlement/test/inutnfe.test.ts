@@ -1,28 +1,8 @@
-// Needs: xmllint
-import { spawnSync } from 'node:child_process'
-import { fileURLToPath } from 'node:url'
 import { isCnpj, plainCnpj } from '@tranca/license-key/cnpj'
 import t from 'tap'
-import {
-  checkIssuer,
-  declarationsOf,
-  type GapSeen,
-  type Issuer,
-  stateCode,
-  xmlOf,
-} from '../src/inutnfe/index.ts'
+import { checkIssuer, declarationsOf, type GapSeen, stateCode } from '../src/inutnfe/index.ts'
+import { gap, issuer, reason } from './gaps.ts'
 
-const issuer: Issuer = { uf: 35, cnpj: '12ABC34501DE35', model: 55, series: 1, environment: 'production' }
-const reason = 'printer failure, numbers not used'
-const november = Date.UTC(2026, 10, 21, 15)
-
-function gap(id: number, from: number, to = from, more: Partial<GapSeen> = {}): GapSeen {
-  const [first, last] = [from, to].map((number) => String(number).padStart(9, '0')) as [string, string]
-  const who = { session: 1, client: 'erp', owner: 'fiscal' }
-  const scope = { company: '01', branch: '0101', period: '' }
-  const record = { name: 'nf', scope, from: first, to: last, count: to - from + 1, kind: 'declared' as const }
-  return { ...record, reason, ...who, wallMs: november, id, ...more }
-}
 const ranges = (gaps: readonly GapSeen[], max = 1_000) =>
   declarationsOf(gaps, issuer, { max }).map(({ from, to, gaps: ids }) => [from, to, ids])
 
@@ -106,29 +86,4 @@ t.test('a state is named by its letters or its code', async (t) => {
   t.same(['35', 'SP', ' df '].map(stateCode), [35, 35, 53])
   for (const wrong of ['34', 'XX', '', '3.5e1x', 'constructor'])
     t.throws(() => stateCode(wrong), { code: 'invalid', rule: 'state' }, wrong)
-})
-
-const hasXmllint = spawnSync('xmllint', ['--version']).status === 0
-const schema = fileURLToPath(new URL('../../testdata/inutnfe-4.00.xsd', import.meta.url))
-
-t.test('the XML fits the layout', { skip: hasXmllint ? false : 'xmllint is not installed' }, async (t) => {
-  const validate = (xml: string) => spawnSync('xmllint', ['--noout', '--schema', schema, '-'], { input: xml })
-  const nasty = gap(1, 5, 6, { reason: '  impressão <falhou> & "parou",\n série d\'água  ' })
-  const cases: [GapSeen, Issuer][] = [
-    [gap(1, 1, 999), issuer],
-    [nasty, { ...issuer, cnpj: '11222333000181', series: 0, environment: 'homologation' }],
-    [gap(1, 999_999_999), { ...issuer, model: 65, series: 999 }],
-  ]
-  for (const [one, from] of cases) {
-    const xml = xmlOf(declarationsOf([one], from, { max: 1_000 })[0]!)
-    const { status, stderr } = validate(xml)
-    t.equal(status, 0, `${stderr}${xml}`)
-  }
-  const [declaration] = declarationsOf([nasty], issuer, { max: 1_000 })
-  t.equal(declaration!.id, 'ID352612ABC34501DE3555001000000005000000006')
-  const text = spawnSync('xmllint', ['--xpath', 'string(//*[local-name()="xJust"])', '-'], {
-    input: xmlOf(declaration!),
-  })
-  t.equal(String(text.stdout).trim(), 'impressão <falhou> & "parou", série d\'água', 'as it was written')
-  t.not(validate(xmlOf({ ...declaration!, reason: 'too short' })).status, 0, 'the schema does look')
 })

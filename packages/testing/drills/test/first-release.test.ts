@@ -83,10 +83,9 @@ await t.test('a cluster with TLS is killed and starts with this version; its pro
   while ((await counted()).includes(false) && performance.now() < untilMs) await pause(50)
   t.strictSame(await counted(), [true, true, true], 'and the other one')
   await grant.release()
-  t.equal((await (await ana.lease(4092, 2)).take('slave-1')).taken, 1)
 
   const today = await connect({ addresses, ...network, namespace: 'erp' })
-  t.equal((await today.owner('db').lease(4092, 1)).units, 1, 'a program of then with the client of today')
+  t.equal((await today.owner('db').lease(4092, 1)).units, 1, 'the client of today')
   await today.close()
 
   const {

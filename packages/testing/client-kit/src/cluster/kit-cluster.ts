@@ -82,6 +82,7 @@ export class KitCluster {
       },
     })
     this.#step(() => this.#ledger.applyDuty({ op: 'leader.start', node: 1, nonce: 'kit' } as never))
+    this.#step(() => this.#ledger.applyDuty({ op: 'level.raised', level: featureLevel }))
     const key = { body: JSON.stringify(kitLicense()), signature: '', keyId: '' }
     this.#step(() => this.#ledger.applyDuty({ op: 'key.installed', ...key }))
     this.#timer = setInterval(() => this.#look(), lookMs)
@@ -207,11 +208,6 @@ export class KitCluster {
     const result = this.#ledger.query(request as never, { namespace: 'kit' }) as Result
     if (!result.ok) throw new Error(`the kit's own request: ${JSON.stringify(result)}`)
     return result.value
-  }
-
-  /** The cluster begins at feature level 1. From now on it has the latest one. */
-  upgrade(): void {
-    this.#step(() => this.#ledger.applyDuty({ op: 'level.raised', level: featureLevel }))
   }
 
   /** A read in any namespace. Undefined: it is refused. */

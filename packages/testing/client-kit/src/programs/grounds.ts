@@ -20,7 +20,6 @@ const silenceMs = 20
 
 export async function binaryGround(): Promise<Ground> {
   const cluster = await KitCluster.start()
-  cluster.upgrade()
   cluster.refusesWrongFields = true
   const moveLeader = () => {
     cluster.conduct = () => undefined
