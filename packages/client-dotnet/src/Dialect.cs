@@ -505,7 +505,5 @@ namespace Tranca
             new TrancaException("database", "10000 numbers in a row of {} are on documents already: give the list of documents to tranca sequence reconcile --settle".Replace("{}", detail), cause);
         internal static TrancaException BadCount(string detail = "", System.Exception cause = null) =>
             new TrancaException("invalid", "count: {}: expected a whole number from 0 to 10000".Replace("{}", detail), cause);
-        internal static TrancaException LevelTooLow(string detail = "", System.Exception cause = null) =>
-            new TrancaException("levelTooLow", "numbers in a transaction need a newer cluster: upgrade its members{}".Replace("{}", detail), cause);
     }
 }

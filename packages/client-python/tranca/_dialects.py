@@ -499,5 +499,4 @@ MISTAKES = {
     "unreadRow": ("database", "a row that was just written cannot be read: do reads go to a replica, or to the old server of a database that was moved?"),
     "counterBehind": ("database", "10000 numbers in a row of {} are on documents already: give the list of documents to tranca sequence reconcile --settle"),
     "badCount": ("invalid", "count: {}: expected a whole number from 0 to 10000"),
-    "levelTooLow": ("levelTooLow", "numbers in a transaction need a newer cluster: upgrade its members"),
 }

@@ -61,8 +61,4 @@ export const mistakeTexts = {
     text: '10000 numbers in a row of {} are on documents already: give the list of documents to tranca sequence reconcile --settle',
   },
   badCount: { code: 'invalid', text: 'count: {}: expected a whole number from 0 to 10000' },
-  levelTooLow: {
-    code: 'levelTooLow',
-    text: 'numbers in a transaction need a newer cluster: upgrade its members',
-  },
 } as const
