@@ -8,7 +8,7 @@ export const issuer: Issuer = {
   environment: 'production',
 }
 export const reason = 'printer failure, numbers not used'
-export const november = Date.UTC(2026, 10, 21, 15)
+const november = Date.UTC(2026, 10, 21, 15)
 
 export function gap(id: number, from: number, to = from, more: Partial<GapSeen> = {}): GapSeen {
   const [first, last] = [from, to].map((number) => String(number).padStart(9, '0')) as [string, string]
