@@ -1,6 +1,8 @@
 // Data below the lowest feature level of the live ledger. The tests `node/releases` and `simulator/conversion` run
 // whole clusters on the data that the releases have recorded.
 import { createRequire } from 'node:module'
+import { setFlagsFromString } from 'node:v8'
+import { runInNewContext } from 'node:vm'
 import { loadFrozenRelease } from '@tranca/converter'
 import type { Ledger, RowEntry } from '@tranca/ledger'
 import { type DutyRequest, featureLevel, levelMin } from '@tranca/protocol'
@@ -91,4 +93,43 @@ await t.test('the preview follows the members, and the live ledger takes over at
   )
   t.equal(conversionOf(replica.ledger), undefined)
   t.strictSame([replica.applied, replica.ledger.level, idsIn(replica.ledger)], [5, featureLevel, [1, 2, 4]])
+})
+
+// The data may take 40% of the heap, so a member has room for two ledgers, and not for three.
+await t.test('a conversion never holds two whole ledgers', async (t) => {
+  setFlagsFromString('--expose-gc')
+  const collect = runInNewContext('gc') as () => void
+  const usedBytes = () => {
+    collect()
+    return process.memoryUsage().heapUsed
+  }
+  const names = Array.from({ length: 20_000 }, (_, at) => `s${at}`)
+  const manyRows = (): RowEntry[] => {
+    const ledger = loadFrozenRelease().Ledger.restore(oldRows(), options) as unknown as Ledger
+    const ask = (session: number, id: number, operation: object) =>
+      ledger.apply({ session, generation: session, id, acks: [id - 1], body: 0, operation } as never)
+    const open = { key: new Uint8Array(16), namespace: 'erp', client: 'c', installation: 'production' }
+    ask(0, 1, { op: 'session.open', ...open, ttlMs: 30_000, lockDelayMs: 0, codesMax: 20 })
+    for (const [at, name] of names.entries())
+      ask(1, at + 1, {
+        op: 'lock.acquire',
+        owner: 'u',
+        locks: [{ name, mode: 'exclusive' }],
+        waitMs: 0,
+        priority: 0,
+      })
+    return [...ledger.rows()]
+  }
+  const before = usedBytes()
+  const preview = openLedger(manyRows(), options)
+  const converting = usedBytes() - before
+  const conversion = conversionOf(preview)!
+  conversion.apply(entryOf(1, { op: 'level.raised', level: levelMin }))
+  const live = conversion.finish()
+  const converted = usedBytes() - before
+  t.strictSame([preview.counts().locks, live.counts().locks], [0, names.length])
+  t.ok(
+    Math.max(converting, converted) < 1.4 * Math.min(converting, converted),
+    `${converting} and ${converted} bytes`,
+  )
 })
