@@ -39,7 +39,6 @@ export const areas = {
   cluster: packages('node cli gateway'),
   clients: packages('client-dotnet'),
   drills: [...consensus, ...drills('scenarios')],
-  'upgrade-drill': [...core, ...drills('scenarios/upgrade.ts earlier-build.ts')],
   'table-drill': [...numbers, ...drills('erp/table')],
   'back-drill': [...numbers, ...recovery, ...drills('erp/going-back')],
   'ordinary-days': [...numbers, ...recovery, ...drills('erp/ordinary-days')],

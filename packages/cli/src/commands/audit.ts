@@ -82,6 +82,7 @@ function show({ out, texts }: Context, directory: string, report: AuditReport): 
   const { index, rows } = checkpoint
   const from = { cluster: clusterId, node: nodeId, index, rows, from: index + 1, commit }
   out.line(texts.get(commit > index ? 'say.auditFrom' : 'say.auditNothingAfter', from))
+  if (report.converted > 0) out.line(texts.get('say.auditConverted', { count: report.converted }))
   out.line(texts.get('say.auditDid', { entries, commands, products }))
   if (uncommitted > 0) out.line(texts.get('say.auditUncommitted', { count: uncommitted }))
   const used = units.filter(({ most }) => most > 0)

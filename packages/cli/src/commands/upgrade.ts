@@ -23,10 +23,11 @@ export function addUpgrade(kit: Kit, program: Command): void {
       exits: ['ok', 'refused', 'usage', 'unreachable'],
     },
     async (context) => {
-      const { featureLevel } = await import('@tranca/protocol')
+      const { featureLevel, levelMin } = await import('@tranca/protocol')
       const facts = await examine(context, collectUpgradeFacts)
       // How the ERP uses licenses and numbers, or that it has no key yet, is no reason against an upgrade.
-      const relevant = diagnose(facts).filter(
+      // The rules of this release cannot judge a cluster below `levelMin`.
+      const relevant = (facts.best.featureLevel < levelMin ? [] : diagnose(facts)).filter(
         ({ code, topic }) => topic === 'cluster' || (topic === 'license' && code !== 'licenseMissing'),
       )
       const findings = [...relevant, ...checkUpgrade(facts, { version, featureLevel })]

@@ -887,6 +887,8 @@ export const en = {
     'cluster {cluster}, node {node}: checkpoint at entry {index} with {rows} rows, then entries {from} to {commit}',
   'say.auditNothingAfter':
     'cluster {cluster}, node {node}: checkpoint at entry {index} with {rows} rows, and nothing committed after it',
+  'say.auditConverted':
+    'Entries of an older feature level: {count}. They were converted, and only the state after the last one is checked.',
   'say.auditDid':
     'Replayed {entries} entries with {commands} commands. Checked the invariants after each entry, and the units of {products} products after each command.',
   'say.auditUncommitted':

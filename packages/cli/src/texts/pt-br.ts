@@ -903,6 +903,8 @@ export const ptBr: Readonly<Record<TextKey, string>> = {
     'cluster {cluster}, nó {node}: checkpoint na entrada {index} com {rows} linhas, depois as entradas {from} a {commit}',
   'say.auditNothingAfter':
     'cluster {cluster}, nó {node}: checkpoint na entrada {index} com {rows} linhas, e nada confirmado depois dele',
+  'say.auditConverted':
+    'Entradas de um nível de recursos anterior: {count}. Elas foram convertidas, e só o estado após a última é conferido.',
   'say.auditDid':
     '{entries} entradas com {commands} comandos foram reaplicadas. As invariantes foram conferidas após cada entrada, e as unidades de {products} produtos após cada comando.',
   'say.auditUncommitted':

@@ -38,6 +38,7 @@ const byReason = {
     certificateEnds certificateEnded certificateNotRenewed authorityEnds foreignFiles disks diskInMemory
     diskLow diskFull filesFull syncTimes diskSlow descriptors descriptorsFew descriptorsFull backup backupOld
     neverBackedUp memberBeforeRestore backupsWithData recoveryFileOutdated noBackups upgradeSame upgradeFrom
+    upgradeStopAll upgradeLibraries
     upgradeOutdated upgradeLevel upgradeReversible upgradeOrder stopFine stopNoLeader stopAlone stopNoMajority
     stopDiskHangs stopLastResort disksHang places placeUnknown placeHasMajority placeHasHardlocks
     placeBridgesCut stopLineCut stopNoSuccessor clusterSlow nobodyAnswers noMajority othersMayServe outageOver

@@ -1,4 +1,6 @@
-import { type Admin, isTrancaError, type NodeReport, TrancaError } from '@tranca/client'
+import { type Admin, type NodeReport, TrancaError } from '@tranca/client'
+import { collect } from '@tranca/client/internal'
+import { isOutdatedLibrary, levelMin } from '@tranca/protocol'
 import { type Facts, factsOf, type MemberFacts } from './facts.ts'
 import type { Reader } from './numbering/lists.ts'
 import {
@@ -40,20 +42,23 @@ export async function collectFacts(
 }
 
 /**
- * Reads the facts for the check before an upgrade. A leader that is too old for this program is asked nothing about the
- * ledger, so the facts then have only what each member reports about itself.
+ * Reads the facts for the check before an upgrade. A cluster that is too old for this program is asked nothing more, so
+ * the facts then have only the members' status.
  */
 export async function collectUpgradeFacts(
   admin: Admin,
   reports: readonly NodeReport[],
   nowMs: number,
 ): Promise<Facts | undefined> {
-  try {
-    return await collectFacts(admin, reports, nowMs)
-  } catch (error) {
-    if (!isTrancaError(error, 'levelTooLow')) throw error
-    const members = await examineMembers(admin, reports, { deadlineMs: THOROUGH.examineMs })
-    return joinFacts(reports, { members, answers: new Map() }, nowMs)
+  const brief = joinFacts(reports, { members: new Map(), answers: new Map() }, nowMs)
+  if (brief === undefined || brief.best.featureLevel < levelMin) return brief
+  const facts = await collectFacts(admin, reports, nowMs)
+  if (!facts?.isLed) return facts
+  const { rows } = await collect(admin, { op: 'session.list' }, 'sessions')
+  const outdated = rows.filter(({ software = '' }) => isOutdatedLibrary(software))
+  return {
+    ...facts,
+    outdatedPrograms: [...new Set(outdated.map(({ client, software }) => `${client} (${software})`))],
   }
 }
 

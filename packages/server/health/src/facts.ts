@@ -12,13 +12,11 @@ export interface MemberReports {
   readonly status: NodeStatus
   readonly health?: NodeHealth | undefined
   /**
-   * The member's report on its machine and configuration. Undefined if its version does not support the request, or if
-   * it stopped answering.
+   * The member's report on its machine and configuration. Undefined if it stopped answering.
    */
   readonly examination?: Examination | undefined
   /**
-   * The member's report on TLS certificates. Undefined if its version does not support the request, or if it stopped
-   * answering.
+   * The member's report on TLS certificates. Undefined if it stopped answering.
    */
   readonly certificates?: ResultOf<'node.certificates'>['certificates'] | undefined
 }
@@ -80,6 +78,8 @@ export interface Facts {
    * Undefined if the history was not read.
    */
   readonly past?: { readonly events: readonly PastEvent[]; readonly isWhole: boolean } | undefined
+  /** The connected programs whose library this release refuses. Only the check before an upgrade reads them. */
+  readonly outdatedPrograms?: readonly string[]
   readonly nowMs: number
 }
 

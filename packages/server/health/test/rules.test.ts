@@ -320,18 +320,30 @@ t.test('a member may stop only if a majority remains, and somebody in it may lea
 })
 
 t.test('an upgrade: what it does, in which order, and what forbids it', (t) => {
-  const status = { 1: { featureLevel: 3 }, 2: { version: '1.1.0' } }
-  const codes = (change: Parameters<typeof cluster>[0], release = { version: '1.1.0', featureLevel: 4 }) =>
+  const status = { 1: { featureLevel: 9 }, 2: { version: '1.1.0' } }
+  const codes = (change: Parameters<typeof cluster>[0], release = { version: '1.1.0', featureLevel: 10 }) =>
     checkUpgrade(cluster({ status, ...change }), release).map(({ code, severity }) => `${severity} ${code}`)
   t.strictSame(codes({}), ['ok upgradeFrom', 'ok upgradeLevel', 'ok upgradeOrder'])
-  const order = checkUpgrade(cluster({ status }), { version: '1.1.0', featureLevel: 3 })
+  const order = checkUpgrade(cluster({ status }), { version: '1.1.0', featureLevel: 9 })
   t.match(order, [
     { values: { list: '1.0.0' } },
     { code: 'upgradeReversible' },
     { values: { names: 'n3, n1' } },
   ])
   t.strictSame(codes({}, { version: '0.9.0', featureLevel: 2 }), ['bad upgradeOutdated'])
-  t.strictSame(codes({ status: {} }, { version: '1.0.0', featureLevel: 4 }), ['warn upgradeSame'])
+  t.strictSame(codes({ status: { 1: { featureLevel: 9 } } }, { version: '1.0.0', featureLevel: 9 }), [
+    'warn upgradeSame',
+  ])
+  t.strictSame(codes({ status: { 1: { featureLevel: 8 } } }), ['bad upgradeStopAll'])
+  const outdatedPrograms = ['appserver-1 (tranca-java/0.5.0)']
+  t.match(
+    checkUpgrade({ ...cluster({ status }), outdatedPrograms }, { version: '1.1.0', featureLevel: 10 })[2],
+    {
+      code: 'upgradeLibraries',
+      severity: 'bad',
+      values: { count: 1, names: outdatedPrograms[0] },
+    },
+  )
   t.ok(codes({ away: [3] }).includes('bad stopNoMajority'), 'one is away: no other may stop')
   t.ok(codes(onlyHardlock).includes('bad stopNoSuccessor'))
   t.end()

@@ -1,29 +1,24 @@
 import type { Duties, DutyName } from './duties/index.ts'
 import type { OperationKind } from './operation.ts'
-import type { FormerName, FormerOperations } from './operations/former-names.ts'
 import type { OperationName, Operations } from './operations/index.ts'
 
 // This file infers the types of all requests and responses from the schemas, which are their only source. All code that
 // sends, answers, records or compares requests imports the types from this file.
 
-type Messages = Operations & Duties & FormerOperations
+type Messages = Operations & Duties
 
 /**
  * The decoded request of an operation or a duty (a command that the leader itself proposes): `{ op: name, ...fields }`.
  */
-export type RequestOf<N extends OperationName | DutyName | FormerName> = ReturnType<
-  Messages[N]['request']['read']
->
+export type RequestOf<N extends OperationName | DutyName> = ReturnType<Messages[N]['request']['read']>
 /**
  * The result of the operation `N`, as the decoder returns it. The handler of the operation must return this type too.
  */
-export type ResultOf<N extends OperationName | DutyName | FormerName> = ReturnType<
-  Messages[N]['result']['read']
->
+export type ResultOf<N extends OperationName | DutyName> = ReturnType<Messages[N]['result']['read']>
 /** The fields of a request, as the encoder accepts them: fields with a default may be omitted. */
-export type FieldsOf<N extends OperationName | FormerName> = Messages[N]['example']
+export type FieldsOf<N extends OperationName> = Messages[N]['example']
 /** The result of the operation `N`, as the encoder accepts it: fields with a default may be omitted. */
-export type ResultInputOf<N extends OperationName | FormerName> = Messages[N]['exampleResult']
+export type ResultInputOf<N extends OperationName> = Messages[N]['exampleResult']
 
 type NamesOfKind<K extends OperationKind> = {
   [N in OperationName]: Operations[N]['kind'] extends K ? N : never

@@ -60,7 +60,6 @@ export type {
   WaitingName,
 } from './contract.ts'
 export { type CounterScope, counterKey, withoutBlankEnds } from './counter-key.ts'
-export * from './deprecated.ts'
 export { isAllDigits, isValue, successor } from './digits.ts'
 export { type Duties, type DutyName, duties } from './duties/index.ts'
 export {
@@ -90,12 +89,12 @@ export { type HistoryContents, type HistoryKind, historyContents } from './histo
 export { levelMin } from './level-min.ts'
 export { limits } from './limits.ts'
 export type { Message, Operation, OperationKind, Scope } from './operation.ts'
-export type { FormerName } from './operations/former-names.ts'
 export {
   type OperationName,
   type Operations,
   operationByCode,
   operationList,
+  operations,
 } from './operations/index.ts'
 export { type Behalf, personRoles, type Role, roles } from './roles.ts'
 export type { FieldNode, SchemaNode } from './schema/schema.ts'

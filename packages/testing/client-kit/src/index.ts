@@ -9,8 +9,7 @@
  *
  * const reports = await runClient('python3 packages/client-python/test/driver.py')
  */
-/** @deprecated Use `describeOutcome`. */
-export { Driver, describeOutcome, describeOutcome as told, type Outcome } from './driver.ts'
+export { Driver, describeOutcome, type Outcome } from './driver.ts'
 export { RudeGateways } from './http/rude-gateways.ts'
 export { kitFeature, kitKey } from './license.ts'
 export { type ProgramStage, play } from './programs/play.ts'

@@ -11,8 +11,6 @@
  * ```
  */
 
-/** @deprecated Use `HistoryVerdict`. */
-export type { HistoryVerdict as Verdict } from './check.ts'
 export { checkHistory, type Finding, type HistoryVerdict } from './check.ts'
 export { explain } from './explain.ts'
 export { formatOperation, writeHistory } from './format/json-lines.ts'

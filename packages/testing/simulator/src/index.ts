@@ -11,8 +11,6 @@
 export { Panel } from './check/panel.ts'
 export { addressOf, Cluster } from './cluster/cluster.ts'
 export type { Member } from './cluster/member.ts'
-/** @deprecated Use `RunVerdict`. */
-export type { RunVerdict as Verdict } from './run.ts'
 export { type RunOptions, type RunVerdict, runSeed } from './run.ts'
 export { clientOptions } from './workload/client-options.ts'
 export { keyFile, product, unitsInForce } from './workload/vendor.ts'

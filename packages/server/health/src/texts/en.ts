@@ -114,6 +114,10 @@ export const en = {
   upgradeFrom: 'From version {list} to {version}.',
   upgradeOutdated:
     'The cluster uses feature level {level}, and this version ({version}) knows levels up to {known}. It cannot take part: use a newer one.',
+  upgradeStopAll:
+    'The members run {list}, and cannot be upgraded to {version} one at a time. Stop the programs and all members, install, and start all. Upgrade the libraries of the programs in the same pause. The data is converted by itself.',
+  upgradeLibraries:
+    'Programs with a library from before 0.6.0: {count}, such as {names}. An upgraded member refuses them: upgrade their libraries first.',
   upgradeLevel:
     'After the last member, the cluster goes from feature level {level} to {known} automatically. Then no member can go back.',
   upgradeReversible: 'The feature level stays {level}: each member could go back.',

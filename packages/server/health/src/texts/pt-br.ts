@@ -117,6 +117,10 @@ export const ptBr: Readonly<Record<keyof typeof en, string>> = {
   upgradeFrom: 'Da versão {list} para a {version}.',
   upgradeOutdated:
     'O cluster usa o nível de recursos {level}, e esta versão ({version}) só conhece até o {known}. Ela não pode participar: use uma mais nova.',
+  upgradeStopAll:
+    'Os membros rodam a {list} e não podem ser atualizados para a {version} um por vez. Pare os programas e todos os membros, instale e inicie todos. Atualize as bibliotecas dos programas na mesma parada. Os dados são convertidos sozinhos.',
+  upgradeLibraries:
+    'Programas com biblioteca anterior à 0.6.0: {count}, como {names}. Um membro atualizado os recusa: atualize antes as bibliotecas deles.',
   upgradeLevel:
     'Depois do último membro, o cluster passa sozinho do nível de recursos {level} para o {known}. Aí nenhum membro pode voltar.',
   upgradeReversible: 'O nível de recursos continua {level}: cada membro poderia voltar.',

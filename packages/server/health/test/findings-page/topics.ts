@@ -439,6 +439,8 @@ export const topics: readonly Topic[] = [
       stopLineCut: 'bad',
       stopNoSuccessor: 'bad',
       upgradeOutdated: 'bad',
+      upgradeStopAll: 'bad',
+      upgradeLibraries: 'bad',
       stopLastResort: 'warn',
       upgradeSame: 'warn',
       stopFine: 'ok',

@@ -43,7 +43,9 @@ export interface AuditReport {
    * The commit index that is stored in the audited data directory. The audit checks the Raft entries up to this index.
    */
   readonly commit: number
-  /** The number of Raft entries that the audit replayed. `commands` is the number of commands that it checked. */
+  /** The number of Raft entries of an old feature level. The audit checks only the state after the last of them. */
+  readonly converted: number
+  /** The number of Raft entries that the audit replayed and checked. `commands` is the number of commands in them. */
   readonly entries: number
   readonly commands: number
   /**
@@ -74,8 +76,7 @@ export type Attested = ReturnType<Ledger['attested']>
  * ledger, and replays each later Raft entry that is known to be committed.
  *
  * After each entry, the ledger's own invariants must hold. After each command, the license units in use, counted
- * independently of the ledger, must not exceed the licensed units. Entries of an old feature level are converted first,
- * and only the state after the last of them is checked.
+ * independently of the ledger, must not exceed the licensed units.
  *
  * @throws `StorageRefusal` if the directory cannot be read in the way that a starting member reads it
  */
@@ -100,6 +101,7 @@ export function audit(contents: DirectoryContents, digest?: string): AuditReport
     clean,
     checkpoint: { index: checkpoint.index, rows: checkpoint.rows },
     commit,
+    converted: replay.converted,
     entries: replay.entries,
     commands: replay.commands,
     uncommitted: entries.length - judged.length,
@@ -114,6 +116,7 @@ export function audit(contents: DirectoryContents, digest?: string): AuditReport
 
 class Replay {
   readonly book = new UnitBook()
+  converted = 0
   entries = 0
   commands = 0
   readonly #contents: DirectoryContents
@@ -137,8 +140,8 @@ class Replay {
   run(entries: readonly Entry[]): Violation | undefined {
     try {
       const converted = convert(this.#contents.rows, entries)
-      this.entries = entries.length - converted.entries.length
-      this.#index += this.entries
+      this.converted = entries.length - converted.entries.length
+      this.#index += this.converted
       const excess = this.#begin(converted.rows)
       if (excess !== undefined) return this.#tooMany(excess)
       for (const entry of converted.entries) {

@@ -3,7 +3,6 @@ import type { ResultInputOf } from '../contract.ts'
 import { ProtocolError } from '../errors.ts'
 import { limits } from '../limits.ts'
 import type { Operation } from '../operation.ts'
-import { type FormerName, formerNames } from '../operations/former-names.ts'
 import { type OperationName, operations } from '../operations/index.ts'
 import { Malformed } from '../wire/malformed.ts'
 import { Reader } from '../wire/reader.ts'
@@ -40,13 +39,13 @@ const reader = new Reader(new Uint8Array(0))
  *
  * @throws ProtocolError `INVALID_VALUE` if the result does not fit the operation's schema
  */
-export function encodeOk<N extends OperationName | FormerName>(
+export function encodeOk<N extends OperationName>(
   writer: Writer,
   name: N,
   id: number,
   value: ResultInputOf<N>,
 ): void {
-  writeOk(writer, operations[name as OperationName] ?? operations[formerNames[name as FormerName]], id, value)
+  writeOk(writer, operations[name], id, value)
 }
 
 function writeOk(

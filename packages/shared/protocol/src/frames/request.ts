@@ -11,7 +11,6 @@ import { duties, dutyByCode } from '../duties/index.ts'
 import { ProtocolError } from '../errors.ts'
 import { limits } from '../limits.ts'
 import type { Message, OperationKind } from '../operation.ts'
-import { type FormerName, formerNames } from '../operations/former-names.ts'
 import { type OperationName, operationByCode, operations } from '../operations/index.ts'
 import { list } from '../schema/containers.ts'
 import { count } from '../schema/scalars.ts'
@@ -200,14 +199,14 @@ function unreadable(id: number, { field, value, expected }: Malformed): Unreadab
  * @throws ProtocolError `INVALID_VALUE` (with field, value, expected) or `FRAME_TOO_LARGE`; in both cases nothing is
  *   written
  */
-export function encodeRequest<N extends OperationName | FormerName>(
+export function encodeRequest<N extends OperationName>(
   writer: Writer,
   name: N,
   id: number,
   acks: readonly number[],
   fields: FieldsOf<N>,
 ): void {
-  const operation: Message = operations[name as OperationName] ?? operations[formerNames[name as FormerName]]
+  const operation: Message = operations[name]
   writer.beginFrame()
   try {
     const size = operation.request.size(fields)
