@@ -13,7 +13,7 @@ const REPORT_VALID_TICKS = 3 * REPORT_TICKS
 /**
  * Detects members whose disk completes no writes. Such a member answers messages and seems healthy, but it acknowledges
  * no entry and gives no vote. Each member monitors the writes of its own log, and notifies the others only while they
- * hang. A member of an older version never sends such a report.
+ * hang.
  */
 export class HungDisks implements Part {
   readonly messages = new Map([

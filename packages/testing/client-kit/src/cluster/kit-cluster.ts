@@ -49,8 +49,6 @@ export class KitCluster {
   readonly watches = new Watches()
   /** True: the events of a loss do not reach the client, as on a connection that is about to break. */
   dropsEvents = false
-  /** False: the nodes name no term, like those of earlier releases. */
-  namesTerms = true
   /** True: the nodes have the feature `marks`. */
   sendsMarks = false
   /** True: the program itself may pass a wrong field, which its client leaves to the cluster to refuse. */
@@ -440,7 +438,7 @@ export class KitCluster {
   }
 
   #namedTerm(): number | undefined {
-    return this.namesTerms && this.#leader !== undefined ? this.#term : undefined
+    return this.#leader !== undefined ? this.#term : undefined
   }
 
   #hint(): { node: number; address: string; name: string } | undefined {

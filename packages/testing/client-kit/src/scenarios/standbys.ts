@@ -1,5 +1,5 @@
 import type { KitCluster } from '../cluster/kit-cluster.ts'
-import { after, type Scenario, type Stage, times, Unexpected, Unsupported, until } from '../stage.ts'
+import { after, type Scenario, type Stage, Unexpected, Unsupported, until } from '../stage.ts'
 
 // Connections that stand by at the other members, and what a client does with their news.
 
@@ -41,19 +41,6 @@ export const standbys: readonly Scenario[] = [
       await whenResumedAt(cluster, 2)
       await next()
       return 'the idle session moved to a member that it had not known'
-    },
-  },
-  {
-    name: 'no-terms',
-    expects: 'a silent leader is also left among members of earlier releases, which name no term',
-    async run(stage) {
-      const { cluster, next } = stage
-      cluster.namesTerms = false
-      await openStoodBy(stage, [1, 2])
-      silence(cluster, 0)
-      cluster.lead(1)
-      await next()
-      return `the session went on after ${times(resumes(cluster), 'resume')}`
     },
   },
 ]
