@@ -253,7 +253,7 @@ export function encodeDuty<C extends DutyRequest>(writer: Writer, command: C): v
   writeDuty(writer, duties[command.op], command)
 }
 
-export function writeDuty(writer: Writer, duty: Message, command: { readonly op: string }): void {
+function writeDuty(writer: Writer, duty: Message, command: { readonly op: string }): void {
   const size = duty.request.size(command)
   try {
     writer.arrayHeader(1 + size)
