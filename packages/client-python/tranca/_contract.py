@@ -243,6 +243,10 @@ OPERATIONS = {
             "scoped",
             "inside",
             "unsure",
+            ("call", OneOf("block", "handle")),
+            "proofs",
+            "hints",
+            "ownerless",
         ),
         Row("token", "counts"),
     ),
@@ -1529,7 +1533,10 @@ OPERATIONS = {
                             ),
                             "lock.acquire": (
                                 32,
-                                Row(("locks", ListOf(Row("name", ("mode", OneOf("exclusive", "shared")))))),
+                                Row(
+                                    ("locks", ListOf(Row("name", ("mode", OneOf("exclusive", "shared"))))),
+                                    ("call", OneOf("block", "handle")),
+                                ),
                             ),
                             "semaphore.acquire": (50, Row("name", "permits", "total")),
                             "sequence.reserve": (

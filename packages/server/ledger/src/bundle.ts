@@ -135,11 +135,11 @@ function checkLockCount(core: Core, parts: readonly BundlePart[]): Refusal | und
 
 function checkDistinct(parts: readonly BundlePart[]): Refusal | undefined {
   const seen = new Set<string>()
+  // Re-entrant parts may name the same lock. They have one holder, so a lock that is free for each is free for all.
+  const mayRepeatLocks = parts.every((part) => part.op !== 'lock.acquire' || part.call === undefined)
   for (const part of parts) {
-    // Two parts of a bundle (several operations executed as one) may name the same lock. Both have the same owner, so a
-    // lock that is free for each part alone is also free for both together.
-    if (part.op === 'lock.acquire') continue
-    for (const name of namesOf(part)) {
+    if (part.op === 'lock.acquire' && mayRepeatLocks) continue
+    for (const name of new Set(namesOf(part))) {
       if (seen.has(name)) return invalid('parts', name.slice(name.indexOf('\0') + 1), expect('distinctParts'))
       seen.add(name)
     }

@@ -26,6 +26,13 @@ import type { ClaimsRow } from './wait/claims.ts'
  */
 export const KEEPER_KEY_PREFIX = 'seats/'
 
+/**
+ * The kinds of lock call that are a holder of their own. A `block` ends with a piece of code, and a `handle` may be kept
+ * anywhere in the program. Rows store the index.
+ */
+export const callKinds = ['block', 'handle'] as const
+export type CallKind = (typeof callKinds)[number]
+
 /** The session of one client process. It is stored as the row `s/<id>`. */
 export class Session implements Row {
   readonly id: number
@@ -230,6 +237,8 @@ export class Owner {
   oldestGrant: Holding | undefined = undefined
   firstWaiter: Waiter | undefined = undefined
   lastWaiter: Waiter | undefined = undefined
+  /** The number of this owner's waiting requests that ask for something other than locks. */
+  otherWaitCount = 0
 
   constructor(session: Session, name: string) {
     this.session = session
@@ -265,6 +274,7 @@ export class Owner {
     if (last === undefined) this.firstWaiter = waiter
     else last.nextOfOwner = waiter
     this.lastWaiter = waiter
+    if (!waiter.isForLocks) this.otherWaitCount += 1
     this.session.account?.charge('requests', waiter.bytes)
   }
 
@@ -276,6 +286,7 @@ export class Owner {
     else next.previousOfOwner = previous
     waiter.previousOfOwner = undefined
     waiter.nextOfOwner = undefined
+    if (!waiter.isForLocks) this.otherWaitCount -= 1
     this.session.account?.charge('requests', -waiter.bytes)
     this.vanishIfIdle()
   }
@@ -358,15 +369,15 @@ export abstract class Resource implements Row {
   }
 
   /**
-   * Returns the hold that `owner` has on this resource, if any. It walks the resource's holds and the owner's holdings
+   * Returns the hold that `owner` itself has on this resource, and never that of one of its calls. It walks the resource's holds and the owner's holdings
    * together and stops with the shorter list, so neither a popular lock nor a busy owner makes it slow.
    */
   holdOf(owner: Owner): ResourceHold | undefined {
     let here = this.firstHold
     let there = owner.firstHolding
     while (here !== undefined && there !== undefined) {
-      if (here.owner === owner) return here
-      if (there instanceof ResourceHold && there.resource === this) return there
+      if (here.owner === owner && here.call === undefined) return here
+      if (there instanceof ResourceHold && there.resource === this && there.call === undefined) return there
       here = here.nextOfResource
       there = there.nextOfOwner
     }
@@ -441,6 +452,13 @@ export abstract class ResourceHold extends Holding {
   firstToken: number
   /** The wall clock time at which the owner got the lock or the first permits, in ms since the epoch. */
   readonly sinceMs: number
+  /** The kind of the call that holds this lock, or undefined if the owner itself is the holder. */
+  call: CallKind | undefined = undefined
+  /**
+   * 0, unless this lock has overtaken a queue on a hint to another lock. It is then 1 more than the value of that lock.
+   * See `wait/hinted-cycles.ts`.
+   */
+  passes = 0
   /**
    * True if the held lock belongs to one task (a concurrent flow of work) of the owner, not to the whole owner. That
    * task can release the lock even while the owner's other tasks wait.
@@ -468,10 +486,14 @@ export abstract class ResourceHold extends Holding {
   }
 
   /**
-   * Returns whether the lock or permits stay held for as long as the given request waits. That is so if the holder (an
-   * owner, or one of its tasks) is the one that waits. The deadlock search uses this method.
+   * Returns whether the lock or permits certainly stay held for as long as the given request waits. That is so if the
+   * request proves it, or if the owner itself is the holder and waits. A call does not speak for its owner's locks.
    */
   isKeptBy(waiter: Waiter): boolean {
+    if (this.kind === 'lock') {
+      if (waiter.owner.session === this.owner.session && this.isNamedIn(waiter.proofs)) return true
+      if ((this.call ?? waiter.call) !== undefined) return false
+    }
     if (waiter.owner !== this.owner) return false
     if (!this.isOfTask) return !this.isScoped || (waiter.inside?.has(nameOf(this.resource.key)) ?? true)
     if (this.isNamedIn(waiter.within)) return true
@@ -554,18 +576,18 @@ export abstract class Waiter implements Row, Timed {
    * then times out. There are two exceptions:
    * - While `laterMs` is set, the timer only starts a periodic check for deadlocks.
    * - A request without a time limit keeps waiting, and is checked for deadlocks with stricter assumptions (see
-   *   `wait/overdue.ts`).
+   *   `wait/older-libraries/overdue.ts`).
    */
   deadlineMs: number
   /**
    * The waiting request's own deadline, which is saved here while `deadlineMs` is borrowed for the time of the next
-   * periodic deadlock check. Undefined at other times. See `wait/checks.ts`.
+   * periodic deadlock check. Undefined at other times. See `wait/older-libraries/checks.ts`.
    */
   laterMs: number | undefined = undefined
   /**
    * True if this lock request has no time limit and has waited for long. The deadlock search then assumes that the
    * owner cannot release its older locks until this request ends, except locks whose task the client tracks exactly.
-   * See `wait/overdue.ts`.
+   * See `wait/older-libraries/overdue.ts`.
    */
   isOverdue = false
   /**
@@ -575,6 +597,19 @@ export abstract class Waiter implements Row, Timed {
   isPassing = false
   /** The wall clock time at which the request began to wait, in ms since the epoch. */
   readonly sinceMs: number
+  /** The kind of the call that will hold the locks, or undefined if the owner itself will be the holder. */
+  readonly call: CallKind | undefined
+  /** The fencing tokens of the session's locks that certainly stay held while this request waits. */
+  readonly proofs: readonly number[]
+  /**
+   * The fencing tokens of the session's locks that may stay held while this request waits. Undefined if the request
+   * follows no hints, not even to its owner's handles.
+   */
+  readonly hints: readonly number[] | undefined
+  /** The value of `ResourceHold.passes` for the locks that this request will get. */
+  passes = 0
+  /** The timer that is set while this request may be in a cycle with a hint. */
+  check: Timed | undefined = undefined
   /** The fencing tokens of the locks that the requesting task holds while this request waits. */
   readonly within: readonly number[]
   /** The names of the locks that the requesting task holds while this request waits, or undefined if they are unknown. */
@@ -582,7 +617,7 @@ export abstract class Waiter implements Row, Timed {
   /**
    * True if the client cannot be sure that `inside` names all locks that stay held while this request waits. For
    * example, a thread holds lock A and waits for a worker thread, which requests lock B without knowing about A. See
-   * `wait/overdue.ts`.
+   * `wait/older-libraries/overdue.ts`.
    */
   readonly isUnsure: boolean
   readonly claims: Claim[] = []
@@ -619,11 +654,18 @@ export abstract class Waiter implements Row, Timed {
     this.priority = fields.priority
     this.deadlineMs = fields.deadlineMs
     this.sinceMs = fields.sinceMs
+    this.call = fields.call
+    this.proofs = fields.proofs ?? NO_TOKENS
+    this.hints = fields.hints
     this.within = fields.within ?? NO_TOKENS
     this.inside = fields.inside && (fields.inside.length === 0 ? NO_NAMES : new Set(fields.inside))
     this.isUnsure = fields.unsure === true
     this.body = fields.body ?? 0
     this.request = fields.request ?? ''
+  }
+
+  get isForLocks(): boolean {
+    return false
   }
 
   /** True if the request's field `inside` is a complete list of the locks that stay held while the request waits. */
@@ -712,6 +754,11 @@ export abstract class Waiter implements Row, Timed {
       ...(this.laterMs !== undefined && { laterMs: Number.isFinite(this.laterMs) ? this.laterMs : -1 }),
       ...(this.isOverdue && { overdue: true }),
       ...(this.isPassing && { passing: true }),
+      ...(this.call && { call: callKinds.indexOf(this.call) }),
+      ...(this.proofs.length > 0 && { proofs: this.proofs }),
+      ...(this.hints && { hints: this.hints }),
+      ...(this.passes > 0 && { passes: this.passes }),
+      ...(this.check && { check: [this.check.deadlineMs, this.check.order] as const }),
       claims: this.rowClaims(),
     }
   }
@@ -735,6 +782,9 @@ export type WaiterFields = {
   readonly priority: number
   readonly deadlineMs: number
   readonly sinceMs: number
+  readonly call?: CallKind | undefined
+  readonly proofs?: readonly number[] | undefined
+  readonly hints?: readonly number[] | undefined
   readonly within?: readonly number[] | undefined
   readonly inside?: readonly string[] | undefined
   readonly unsure?: boolean | undefined

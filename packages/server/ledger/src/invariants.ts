@@ -102,6 +102,7 @@ function checkSession(state: State, session: Session, seen: Seen): void {
       )
       assert(!waiter.isCandidate && !waiter.gone, `${who}: request ${waiter.id} is settled`)
       if (Number.isFinite(waiter.deadlineMs)) seen.timers += 1
+      if (waiter.check !== undefined) seen.timers += 1
     }
   }
   assert.equal(waiting, session.waiting.size, `${who}: each waiting request hangs at an owner`)
@@ -150,8 +151,9 @@ function checkQueue(resource: ResourceHold['resource'], state: State): void {
 function checkHolds(resource: ResourceHold['resource'], state: State): void {
   const owners = new Set<unknown>()
   for (let hold = resource.firstHold; hold !== undefined; hold = hold.nextOfResource) {
-    assert(!owners.has(hold.owner), `each owner holds ${resource.key} once`)
-    owners.add(hold.owner)
+    const holder = hold.call === undefined ? hold.owner : hold.token
+    assert(!owners.has(holder), `each owner and each call holds ${resource.key} once`)
+    owners.add(holder)
     assert(
       hold.token > 0 && hold.token <= state.core.token,
       `token ${hold.token} of ${resource.key} was given out`,

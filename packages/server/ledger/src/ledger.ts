@@ -34,6 +34,7 @@ import { releaseOwner } from './session/release-owner.ts'
 import { State } from './state.ts'
 import { rowsOf } from './tables.ts'
 import type { Timed } from './timers.ts'
+import type { CycleCheck } from './wait/hinted-cycles.ts'
 import { isBusyRefusal } from './wait/waiters.ts'
 
 const {
@@ -277,6 +278,7 @@ export class Ledger extends LedgerQueries {
   #fire(due: Timed): void {
     const { waiters, locks, sequences } = this.#state
     if (due.timer === 'wait') waiters.timeout(due as Waiter)
+    else if (due.timer === 'cycle') waiters.hinted.check(due as CycleCheck)
     else if (due.timer === 'delay') locks.delayOver(due as LockDelay)
     else if (due.timer === 'license') (due as Deadline).fire()
     else if (due.timer === 'lease') this.#leaseOver(due as OwnerLease)

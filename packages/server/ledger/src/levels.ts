@@ -6,3 +6,9 @@
  * nor `spent`.
  */
 export const NO_HASH_ESCROW_LEVEL = 10
+
+/**
+ * From this feature level on, a lock request can be a holder of its own (`call`, `ownerless`), and the deadlock search
+ * follows hints.
+ */
+export const CALL_LOCKS_LEVEL = 10

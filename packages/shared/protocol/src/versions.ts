@@ -7,7 +7,7 @@ export const versions = { min: 1, max: 1 } as const
  * The optional features of protocol version 1 that a client or node may announce in `hello`. The receiver ignores
  * unknown features.
  */
-export const features = ['watch', 'resume', 'behalf', 'marks', 'repeats'] as const
+export const features = ['watch', 'resume', 'behalf', 'marks', 'repeats', 'calls'] as const
 
 /**
  * Returns the highest protocol version that both this package and the other end of the connection support.

@@ -44,6 +44,10 @@ export const rowBytes = {
    */
   heldName: 60,
   claim: 500,
+  /** The estimated bytes for each token in the proofs and hints of a waiting lock request. */
+  namedToken: 250,
+  /** The estimated bytes of the index of one call's locks. */
+  call: 250,
   holding: 350,
   /**
    * The estimated bytes of a reserved number. A reservation may become a number in doubt (one that may or may not have

@@ -2,15 +2,17 @@ import { expect } from '@tranca/messages'
 import type { RequestOf } from '@tranca/protocol'
 import { CHARACTER_BYTES, rowBytes } from '../capacity/namespace.ts'
 import { checkNames } from '../capacity/room.ts'
-import { type Owner, type Session, Waiter, type WaiterFields } from '../graph.ts'
+import { type CallKind, type Owner, type Session, Waiter, type WaiterFields } from '../graph.ts'
+import { CALL_LOCKS_LEVEL } from '../levels.ts'
 import { WAIT_MS_MAX } from '../limits.ts'
 import { isName, isOwner, NAME_EXPECTED, nameKey, nameOf, OWNER_EXPECTED } from '../names.ts'
 import type { OperationResult, SessionCommand } from '../operation.ts'
 import { type Found, invalid, type Refusal, refuse } from '../result.ts'
 import { refusalHolders } from '../shown.ts'
-import { planCheck } from '../wait/checks.ts'
 import type { ClaimsRow } from '../wait/claims.ts'
-import { mayHoldUnlistedLock, OVERDUE_MS } from '../wait/overdue.ts'
+import { type Hinting, hintsAt } from '../wait/keeps.ts'
+import { planCheck } from '../wait/older-libraries/checks.ts'
+import { mayHoldUnlistedLock, OVERDUE_MS } from '../wait/older-libraries/overdue.ts'
 import { reportRefused, reportWaitEnded } from './contention.ts'
 import { checkLineCount, countsOfLines, type LockLine, type Merged, mergeLines } from './lines.ts'
 import { type Lock, LockClaim } from './lock.ts'
@@ -19,7 +21,8 @@ import { Passing } from './passing.ts'
 
 // `lock.acquire` takes all requested locks or none. Each lock has a first come, first served queue.
 //
-// - A lock that the owner already holds in a sufficient mode is granted again (re-entrance).
+// - A request with `call` is a holder of its own. It always gets a new token, and no lock of its owner helps it.
+// - For any other request, a lock that the owner itself holds in a sufficient mode is granted again (re-entrance).
 // - Any other lock is free if no holder, waiting request or lock-delay (the pause after a holder's session expires)
 //   blocks it. To avoid a deadlock, a request may overtake waiting requests: see `passing.ts`.
 // - A shared holder that asks for exclusive mode is upgraded if it is the only holder. It goes ahead of the queue,
@@ -54,7 +57,7 @@ export const lockAcquire: SessionCommand<'lock.acquire', Looked> = {
 
     const { table } = locks
     const { namespace } = session
-    const asking = session.owners.get(request.owner)
+    const asking = callOf(locks, request) === undefined ? session.owners.get(request.owner) : undefined
     const found: (Lock | string)[] = []
     let heldToken = 0
     let isReentrance = true
@@ -97,7 +100,8 @@ export const lockAcquire: SessionCommand<'lock.acquire', Looked> = {
     if (blocked !== undefined) {
       if (waitMs === 0 || isUpgrade) {
         reportRefused(locks.core, blocked, session, request.owner, blockedExclusive)
-        return refuseBlocked(locks, asking, blocked, blockedExclusive)
+        const owner = session.owners.get(request.owner) ?? { session }
+        return refuseBlocked(locks, asking, blocked, blockedExclusive, { owner, hints: request.hints })
       }
       const full = fullQueue(locks, found)
       if (full !== undefined) return full
@@ -136,15 +140,24 @@ function grant(
   token: number,
 ): OperationResult<'lock.acquire'> {
   const owner = session.owner(request.owner)
-  const belonging = belongingOf(request)
+  const call = callOf(locks, request)
+  const holdAt = (at: number): number => {
+    const lock = locks.open(found[at]!)
+    const exclusive = wanted[at]!.mode === 'exclusive'
+    return call === undefined
+      ? locks.hold(lock, owner, exclusive, token, belongingOf(request))
+      : locks.holdForCall(lock, owner, exclusive, token, call)
+  }
   if (request.locks.length === 1) {
-    const count = locks.hold(locks.open(found[0]!), owner, wanted[0]!.mode === 'exclusive', token, belonging)
+    const count = holdAt(0)
     return { ok: true, value: { token, counts: count === 1 ? SINGLE_GRANT_COUNTS : [count] } }
   }
-  const counts = wanted.map(({ mode }, at) => {
-    return locks.hold(locks.open(found[at]!), owner, mode === 'exclusive', token, belonging)
-  })
+  const counts = wanted.map((_, at) => holdAt(at))
   return { ok: true, value: { token, counts: countsOfLines(counts, places) } }
+}
+
+function callOf({ core }: Locks, { call, ownerless }: RequestOf<'lock.acquire'>): CallKind | undefined {
+  return call ?? (ownerless === true && core.level >= CALL_LOCKS_LEVEL ? 'block' : undefined)
 }
 
 function belongingOf({ ofTask, scoped }: RequestOf<'lock.acquire'>): Belonging {
@@ -156,21 +169,32 @@ function belongingOf({ ofTask, scoped }: RequestOf<'lock.acquire'>): Belonging {
  * Returns the refusal for a lock request that cannot be granted. It names the first blocked lock, and says whether a
  * lock-delay or other owners block it.
  */
-function refuseBlocked(locks: Locks, asking: Owner | undefined, lock: Lock, exclusive: boolean): Refusal {
+function refuseBlocked(
+  locks: Locks,
+  asking: Owner | undefined,
+  lock: Lock,
+  exclusive: boolean,
+  hinting: Hinting,
+): Refusal {
   const name = nameOf(lock.key)
   const first = lock.firstHold
-  const isHeld = first !== undefined && first.owner !== asking && (exclusive || first.exclusive)
+  const isHeld =
+    first !== undefined &&
+    (first.owner !== asking || first.call !== undefined) &&
+    (exclusive || first.exclusive)
   if (!isHeld && lock.delay !== undefined) {
     return refuse('lockDelay', { name, remainingMs: lock.delay.deadlineMs - locks.core.timeMs })
   }
-  return refuse('held', heldDetail(locks, lock))
+  return refuse('held', heldDetail(locks, lock, hinting))
 }
 
-function heldDetail(locks: Locks, lock: Lock) {
+function heldDetail(locks: Locks, lock: Lock, hinting: Hinting) {
+  const isHinted = hinting.hints !== undefined && lock.someHold((hold) => hintsAt(hold, hinting))
   return {
     name: nameOf(lock.key),
     ...refusalHolders(lock, locks.core),
     queued: lock.claimCount,
+    ...(isHinted && { hinted: true }),
   }
 }
 
@@ -194,7 +218,8 @@ function wait(
   const { core } = locks
   const { waitMs } = request
   const owner = session.owner(request.owner)
-  const getsOverdue = waitMs < 0 && mayHoldUnlistedLock(owner, request.within)
+  const call = callOf(locks, request)
+  const getsOverdue = call === undefined && waitMs < 0 && mayHoldUnlistedLock(owner, request.within)
   const timerMs = getsOverdue ? OVERDUE_MS : waitMs
   const fields = {
     order: core.nextOrder(),
@@ -203,6 +228,9 @@ function wait(
     priority: request.priority,
     deadlineMs: timerMs < 0 ? Number.POSITIVE_INFINITY : core.timeMs + timerMs,
     sinceMs: core.wallMs,
+    call,
+    proofs: request.proofs,
+    hints: request.hints,
     within: request.within,
     inside: request.inside,
     unsure: request.unsure,
@@ -233,8 +261,13 @@ export class LockWaiter extends Waiter {
     this.#places = places
   }
 
+  override get isForLocks(): boolean {
+    return true
+  }
+
   override get bytes(): number {
     let bytes = super.bytes + rowBytes.line * (this.#places?.length ?? 0)
+    bytes += rowBytes.namedToken * (this.proofs.length + (this.hints?.length ?? 0))
     for (const name of this.inside ?? []) bytes += rowBytes.heldName + CHARACTER_BYTES * name.length
     return bytes
   }
@@ -249,25 +282,28 @@ export class LockWaiter extends Waiter {
   }
 
   take(): OperationResult<'lock.acquire'> {
-    const { owner } = this
+    const { owner, call } = this
     let token = 0
     let isReentrance = true
-    for (const { resource, exclusive } of this.claims) {
-      const hold = resource.holdOf(owner)
+    for (const { reentered: hold, exclusive } of this.claims) {
       if (hold === undefined || (exclusive && !hold.exclusive)) isReentrance = false
       else if (hold.token > token) token = hold.token
     }
     if (!isReentrance) token = this.#locks.core.nextToken()
     const counts: number[] = []
     for (const { resource, exclusive } of this.claims) {
-      counts.push(this.#locks.hold(resource, owner, exclusive, token, this.#belonging))
+      counts.push(
+        call === undefined
+          ? this.#locks.hold(resource, owner, exclusive, token, this.#belonging)
+          : this.#locks.holdForCall(resource, owner, exclusive, token, call, this.passes),
+      )
     }
     return { ok: true, value: { token, counts: countsOfLines(counts, this.#places) } }
   }
 
   timeout(): Refusal {
     const blocked = this.claims.find((claim) => !claim.isFree()) ?? this.claims[0]!
-    const detail = heldDetail(this.#locks, blocked.resource)
+    const detail = heldDetail(this.#locks, blocked.resource, this)
     return refuse('timeout', { ...detail, queued: detail.queued - 1 })
   }
 

@@ -1,12 +1,12 @@
 import type { Holder, LockMode } from '../contract.ts'
-import { Claim, type Owner, Resource, ResourceHold, type Waiter } from '../graph.ts'
+import { Claim, callKinds, type Owner, Resource, ResourceHold, type Waiter } from '../graph.ts'
 import type { RowKey } from '../rows.ts'
 import type { Timed } from '../timers.ts'
 
 /**
  * A lock that is held, waited for, or blocked by a lock-delay (the safety pause after a holder's session expires). Its
  * row is `l/<namespace>\0<name>`. A lock has either one exclusive hold, or any number of shared holds, one for each
- * owner.
+ * call or re-entrant owner.
  */
 export class Lock extends Resource {
   declare firstHold: LockHold | undefined
@@ -25,6 +25,18 @@ export class Lock extends Resource {
 
   override holdOf(owner: Owner): LockHold | undefined {
     return super.holdOf(owner) as LockHold | undefined
+  }
+
+  /** Returns whether any call of this owner holds the lock. */
+  hasHoldOfCall(owner: Owner | undefined): boolean {
+    return this.someHold((hold) => hold.owner === owner && hold.call !== undefined)
+  }
+
+  someHold(test: (hold: LockHold) => boolean): boolean {
+    for (let hold = this.firstHold; hold !== undefined; hold = hold.nextOfResource as LockHold | undefined) {
+      if (test(hold)) return true
+    }
+    return false
   }
 
   /**
@@ -54,6 +66,7 @@ export class Lock extends Resource {
     let ofTasks: number[] | undefined
     let scoped: number[] | undefined
     let overlaps: (readonly [number, number, number, number])[] | undefined
+    let calls: (readonly [number, number, number])[] | undefined
     let at = 0
     for (let hold = this.firstHold; hold !== undefined; hold = hold.nextOfResource as LockHold | undefined) {
       const { owner, exclusive, token, sinceMs, count, order } = hold
@@ -62,6 +75,10 @@ export class Lock extends Resource {
       if (firstToken !== token || upgradeToken > 0 || sharedCount > 0) {
         overlaps ??= []
         overlaps.push([order, firstToken, upgradeToken, sharedCount])
+      }
+      if (hold.call !== undefined) {
+        calls ??= []
+        calls.push([order, callKinds.indexOf(hold.call), hold.passes])
       }
       if (hold.isOfTask) {
         ofTasks ??= []
@@ -72,13 +89,14 @@ export class Lock extends Resource {
       scoped.push(order)
     }
     const { delay } = this
-    if ((ofTasks ?? scoped ?? overlaps ?? delay) === undefined) return { holds }
+    if ((calls ?? ofTasks ?? scoped ?? overlaps ?? delay) === undefined) return { holds }
     return {
       holds,
       ...(ofTasks && { ofTasks }),
       ...(delay && { delay: [delay.deadlineMs, delay.order] as const }),
       ...(scoped && { scoped }),
       ...(overlaps && { overlaps }),
+      ...(calls && { calls }),
     }
   }
 }
@@ -88,8 +106,8 @@ interface LockTable {
 }
 
 /**
- * An owner's hold on a lock. It represents all grants of that lock that the owner has, and is exclusive while any of
- * these grants may be exclusive.
+ * The hold of one call on a lock, or that of an owner itself. An owner's hold represents all re-entrant grants of that
+ * lock that the owner has, and is exclusive while any of these grants may be exclusive.
  */
 export class LockHold extends ResourceHold {
   declare readonly resource: Lock
@@ -158,17 +176,22 @@ export class LockClaim extends Claim {
     this.exclusive = exclusive
   }
 
+  /** The hold of its owner that this request takes again. A call never has one. */
+  get reentered(): LockHold | undefined {
+    return this.waiter.call === undefined ? this.resource.holdOf(this.waiter.owner) : undefined
+  }
+
   get mode(): LockMode {
     return this.exclusive ? 'exclusive' : 'shared'
   }
 
   /**
-   * Returns whether this waiting request can get the lock now. If its owner already holds the lock, the position in the
+   * Returns whether this waiting request can get the lock now. If it re-enters a hold of its owner, the position in the
    * queue is ignored. Otherwise the request must also be first in the queue, or be allowed to overtake it.
    */
   isFree(): boolean {
     const lock = this.resource
-    const hold = lock.holdOf(this.waiter.owner)
+    const hold = this.reentered
     if (hold === undefined)
       return (lock.firstClaim === this || this.waiter.isPassing) && lock.admits(this.exclusive)
     if (hold.exclusive || !this.exclusive) return true
@@ -176,10 +199,11 @@ export class LockClaim extends Claim {
   }
 
   queues(): boolean {
-    return !this.waiter.isPassing && this.resource.holdOf(this.waiter.owner) === undefined
+    return !this.waiter.isPassing && this.reentered === undefined
   }
 
   isBlockedBy(hold: LockHold): boolean {
-    return hold.owner !== this.waiter.owner && (this.exclusive || hold.exclusive)
+    const isOwn = hold.owner === this.waiter.owner && (hold.call ?? this.waiter.call) === undefined
+    return !isOwn && (this.exclusive || hold.exclusive)
   }
 }

@@ -1,14 +1,14 @@
 import { rowBytes } from '../capacity/namespace.ts'
 import { NamespaceTable } from '../capacity/namespace-table.ts'
 import type { Core } from '../core.ts'
-import type { Owner } from '../graph.ts'
+import type { CallKind, Owner } from '../graph.ts'
 import { nameOf } from '../names.ts'
 import type { Waiters } from '../wait/waiters.ts'
 import { Lock, LockDelay, LockHold } from './lock.ts'
 
 /**
- * Says who holds a lock, so that the deadlock search knows which waiting requests delay its release. An owner (a user
- * or thread of a session) may run several concurrent tasks.
+ * Says who holds a lock that is not a call's, so that the deadlock search knows which waiting requests delay its release. An owner (a user
+ * or thread of a session) may run several concurrent tasks. Only the libraries of 0.6.0 state more than `owner`.
  * - `owner`: the owner as a whole.
  * - `task`: one task, whose later requests may fail to mention the lock.
  * - `scope`: one task, whose later requests always mention the lock.
@@ -75,10 +75,41 @@ export class Locks {
     const first = new LockHold(owner, core.nextOrder(), lock, token, core.wallMs, exclusive)
     first.isOfTask = belonging === 'task' || belonging === 'scope'
     first.isScoped = belonging === 'scope' || belonging === 'scopes'
-    lock.addHold(first)
-    owner.session.lockCount += 1
+    this.add(first)
     this.#emitGranted(lock, owner, token)
     return 1
+  }
+
+  /** Grants the lock to one call, which is a holder of its own. Returns the count of that hold, which is always 1. */
+  holdForCall(
+    lock: Lock,
+    owner: Owner,
+    exclusive: boolean,
+    token: number,
+    call: CallKind,
+    passes = 0,
+  ): number {
+    const { core } = this
+    core.rows.mark(lock)
+    const hold = new LockHold(owner, core.nextOrder(), lock, token, core.wallMs, exclusive)
+    hold.call = call
+    hold.passes = passes
+    this.add(hold)
+    this.#emitGranted(lock, owner, token)
+    return 1
+  }
+
+  /** Links a new or restored hold to its lock and its owner. */
+  add(hold: LockHold): void {
+    hold.resource.addHold(hold)
+    hold.owner.session.lockCount += 1
+    if (hold.call !== undefined) this.waiters.calls.addHold(hold)
+  }
+
+  /** Returns the hold on a lock of the owner's call that got this token. */
+  holdOfCall(lock: Lock, owner: Owner, token: number): LockHold | undefined {
+    const hold = this.waiters.calls.holdOf(token, lock)
+    return hold?.owner === owner ? (hold as LockHold) : undefined
   }
 
   #emitGranted(lock: Lock, owner: Owner, token: number): void {
@@ -99,7 +130,7 @@ export class Locks {
     this.waiters.touch(lock)
     // Schedule a deadlock search for the owner, because its lock has become shared and other owners can get it too. If
     // another thread of the owner waits for exclusive access, it must then also wait for these owners.
-    if (lock.firstClaim !== undefined) this.waiters.suspect(owner)
+    if (lock.firstClaim !== undefined && hold.call === undefined) this.waiters.suspect(owner)
   }
 
   /**
@@ -112,6 +143,7 @@ export class Locks {
     const { session } = owner
     lock.removeHold(hold)
     session.lockCount -= 1
+    if (hold.call !== undefined) this.waiters.calls.removeHold(hold)
     core.emitToken('lock.released', session.namespace, nameOf(lock.key), session.id, owner.name, hold.token)
     if (delayMs > 0) this.#startLockDelay(lock, delayMs)
     if (lock.firstHold === undefined && lock.firstClaim === undefined && lock.delay === undefined) {

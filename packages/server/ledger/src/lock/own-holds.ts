@@ -26,7 +26,10 @@ export function ownHolds(locks: Locks, session: Session, request: Request): OwnH
   const holds: LockHold[] = []
   for (const name of names) {
     const lock = locks.table.get(nameKey(session.namespace, name))
-    const hold = owner === undefined ? undefined : lock?.holdOf(owner)
+    const hold =
+      owner && lock && ((token !== undefined && locks.holdOfCall(lock, owner, token)) || lock.holdOf(owner))
+    if (hold === undefined && token === undefined && lock?.hasHoldOfCall(owner))
+      return invalid('token', 'nothing', expect('callToken'))
     if (
       hold === undefined ||
       (token !== undefined && token !== hold.token && !isOfHold(locks, hold, token))

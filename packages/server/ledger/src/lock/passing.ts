@@ -32,7 +32,7 @@ export class Passing {
       // Refuse to overtake the lock's queue if the step limit is reached, or if the queue has a request of the same
       // owner. That older request would be granted right after the new one, with re-entrance count 2, but would be
       // answered first. A client that gets count 2 before count 1 concludes that it has lost the lock.
-      if (waiter.owner === this.#owner || this.#stepsLeft <= 0) return false
+      if ((waiter.owner === this.#owner && waiter.call === undefined) || this.#stepsLeft <= 0) return false
       closesCycle ||= this.#waitsForTaskCache.get(waiter) ?? this.#waitsForTask(waiter)
       this.#stepsLeft -= 1
     }

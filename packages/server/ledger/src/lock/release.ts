@@ -44,6 +44,6 @@ function releaseOne(locks: Locks, hold: LockHold, mode: LockMode | undefined): n
   // Schedule a deadlock search for the owner that released the lock. Another of its threads may be waiting for the same
   // lock. That thread could skip the queue while its owner was a holder, but must wait behind other owners from here
   // on.
-  if (hold.resource.firstClaim !== undefined) locks.waiters.suspect(hold.owner)
+  if (hold.resource.firstClaim !== undefined && hold.call === undefined) locks.waiters.suspect(hold.owner)
   return 0
 }

@@ -1,3 +1,4 @@
+import { callKinds } from '../graph.ts'
 import { count, flag, list, ms, optional, rowOf, type TypeOf, text, tuple } from '../row-shape.ts'
 import type { Table } from '../table.ts'
 import { Lock, LockDelay, LockHold } from './lock.ts'
@@ -26,6 +27,8 @@ const shape = rowOf({
    * firstToken, upgradeToken, sharedCount].
    */
   overlaps: optional(list(tuple(count, count, count, count))),
+  /** The holds that belong to a call: [order, index into `callKinds`, passes]. */
+  calls: optional(list(tuple(count, count, count))),
 })
 export type LockRow = TypeOf<typeof shape>
 
@@ -42,6 +45,7 @@ export const lockTable: Table<'l', LockRow> = {
         core.timers.set(lock.delay)
       }
       const overlaps = value.overlaps && new Map(value.overlaps.map((overlap) => [overlap[0], overlap]))
+      const calls = value.calls && new Map(value.calls.map((call) => [call[0], call]))
       for (const [session, name, exclusive, token, sinceMs, count, order] of value.holds) {
         const hold = new LockHold(ownerOf(session, name), order, lock, token, sinceMs, exclusive)
         hold.count = count
@@ -49,10 +53,9 @@ export const lockTable: Table<'l', LockRow> = {
         hold.isScoped = value.scoped?.includes(order) === true
         const overlap = overlaps?.get(order)
         if (overlap !== undefined) [, hold.firstToken, hold.upgradeToken, hold.sharedCount] = overlap
-        link(order, () => {
-          lock.addHold(hold)
-          hold.owner.session.lockCount += 1
-        })
+        const call = calls?.get(order)
+        if (call !== undefined) [hold.call, hold.passes] = [callKinds[call[1]], call[2]]
+        link(order, () => locks.add(hold))
       }
     }
   },

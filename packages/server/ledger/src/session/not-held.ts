@@ -13,8 +13,12 @@ export function notHeld(state: State, session: Session, asked: readonly Asked[])
     if (owner === undefined) return false
     const key = nameKey(session.namespace, name)
     switch (kind) {
-      case 'lock':
-        return state.locks.table.get(key)?.holdOf(owner) !== undefined
+      case 'lock': {
+        const lock = state.locks.table.get(key)
+        if (lock === undefined) return false
+        if (id > 0) return state.locks.holdOfCall(lock, owner, id) !== undefined
+        return lock.holdOf(owner) !== undefined || lock.hasHoldOfCall(owner)
+      }
       case 'semaphore':
         return state.semaphores.table.get(key)?.holdOf(owner) !== undefined
       case 'code':

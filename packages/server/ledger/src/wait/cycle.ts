@@ -1,4 +1,4 @@
-import type { Waiter } from '../graph.ts'
+import type { ResourceHold, Waiter } from '../graph.ts'
 
 /**
  * One owner in a deadlock cycle, with the name of the resource (for licenses, also the product) for which it waits on
@@ -11,7 +11,15 @@ export type CycleMember = {
   readonly product?: number
 }
 
+/** One waiting request in a cycle. */
+export type Link = {
+  readonly waiter: Waiter
+  /** The hold that this request keeps, and that the previous request waits for. Undefined if that one waits for something else. */
+  readonly kept: ResourceHold | undefined
+}
+
 export type Cycle = {
+  readonly links: readonly Link[]
   readonly victim: Waiter
   readonly members: readonly CycleMember[]
   /**
@@ -22,22 +30,27 @@ export type Cycle = {
 }
 
 /**
- * Builds the description of a deadlock cycle, and chooses its victim: the waiting request with the lowest priority, or
- * the youngest among equals.
+ * Builds the description of a deadlock cycle.
  *
  * @param isBehind for each request, whether it waits for the next one only because of their positions in a queue
+ * @param holds for each request, the hold of the next one that it waits for, if any
  */
 export function cycleOf(
   waiters: readonly Waiter[],
   members: readonly CycleMember[],
   isBehind: readonly boolean[],
+  holds: readonly (ResourceHold | undefined)[],
 ): Cycle {
-  let victim = waiters[0]!
-  for (const waiter of waiters) if (isBetterVictim(waiter, victim)) victim = waiter
   const passer = waiters.find(
     ({ claims }, at) => isBehind[at] && !isBehind.at(at - 1) && claims[0]?.resource.kind === 'lock',
   )
-  return { victim, members, passer }
+  const links = waiters.map((waiter, at) => ({ waiter, kept: holds.at(at - 1) }))
+  return { victim: victimOf(waiters), members, passer, links }
+}
+
+/** Chooses the request to refuse: the one with the lowest priority, or the youngest among equals. */
+export function victimOf(waiters: readonly Waiter[]): Waiter {
+  return waiters.reduce((victim, waiter) => (isBetterVictim(waiter, victim) ? waiter : victim))
 }
 
 function isBetterVictim(a: Waiter, b: Waiter): boolean {

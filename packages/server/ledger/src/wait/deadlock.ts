@@ -1,8 +1,9 @@
 import { type Claim, type Owner, ResourceHold, type Waiter, waitersOf } from '../graph.ts'
 import { nameOf } from '../names.ts'
+import type { Calls } from './calls.ts'
 import { type Cycle, type CycleMember, cycleOf } from './cycle.ts'
+import { type KeepRule, knownKeeps } from './keeps.ts'
 import { KnotSearch } from './knot.ts'
-import { type KeepRule, knownKeeps } from './overdue.ts'
 import type { AheadRule } from './shortcuts.ts'
 
 const wholeQueue: AheadRule = (claim) => claim.ahead()
@@ -14,10 +15,8 @@ const wholeQueue: AheadRule = (claim) => claim.ahead()
  * breadth first, so it finds a shortest cycle. It follows edges in a fixed order: by requested resource, then by
  * holder, then by that holder's waiting requests.
  *
- * Normally, an owner is assumed to release nothing while any of its requests waits. But if a lock belongs to one task
- * (a concurrent flow of work) of the owner, only the requests of that task delay its release (`isKeptBy`). So tasks
- * that take one lock each are in no cycle. The same applies to a re-entrant lock whose tasks the client tracks.
- * `overdue.ts` has stricter rules for long waits.
+ * The search goes from a hold to the requests that keep it, by the rule that the caller gives (`keeps.ts`). So calls
+ * that take one lock each are in no cycle.
  *
  * A holder of semaphore permits blocks a request only if the request cannot be met without these permits. So every
  * cycle that is found is real, but a cycle through permits that any of several holders could release ends only by
@@ -28,6 +27,9 @@ export class DeadlockSearch {
   readonly #stepsMax: number
   readonly #queue: Waiter[] = []
   readonly #knots: KnotSearch
+  readonly #calls: Calls
+  /** The holds of calls that the current round has followed. One of them can have thousands of keepers. */
+  readonly #followed = new Set<ResourceHold>()
   #searchId = 0
   #steps = 0
   #keeps = knownKeeps
@@ -38,9 +40,15 @@ export class DeadlockSearch {
    */
   #weight = 1
 
-  constructor(stepsMax: number) {
+  constructor(stepsMax: number, calls: Calls) {
     this.#stepsMax = stepsMax
-    this.#knots = new KnotSearch(stepsMax)
+    this.#calls = calls
+    this.#knots = new KnotSearch(stepsMax, calls)
+  }
+
+  /** True if the last search has stopped at its limit of steps, and so may have missed a cycle. */
+  get isExhausted(): boolean {
+    return this.#steps > this.#stepsMax
   }
 
   /**
@@ -65,14 +73,14 @@ export class DeadlockSearch {
   }
 
   /**
-   * Finds a deadlock cycle through the waiting request `from`, or through any waiting request of the owner if `from` is
-   * undefined.
+   * Finds a deadlock cycle through the waiting request `from`, or through any waiting request of the owner that is no call
+   * if `from` is undefined.
    */
   find(owner: Owner, from: Waiter | undefined, keeps: KeepRule, ahead = wholeQueue): Cycle | undefined {
     this.#steps = 0
     this.#ahead = ahead
     this.#keeps = keeps
-    const starts = from === undefined ? waitersOf(owner) : [from]
+    const starts = from === undefined ? waitersOf(owner).filter(({ call }) => call === undefined) : [from]
     const { cycle, hasChoice } = this.#round(owner, starts)
     if (cycle !== undefined) return cycle
     if (starts.length > 1) {
@@ -88,7 +96,7 @@ export class DeadlockSearch {
         if (late !== undefined) return late
       }
     }
-    return hasChoice ? this.#knots.find(owner, from, keeps) : undefined
+    return hasChoice ? this.#knots.find(owner, starts, keeps) : undefined
   }
 
   #round(owner: Owner, starts: readonly Waiter[]): Round {
@@ -98,6 +106,7 @@ export class DeadlockSearch {
     const hasChoice = this.#queue.some((waiter) => waiter.hasChoice)
     for (const waiter of this.#queue) waiter.cameFrom = undefined
     this.#queue.length = 0
+    this.#followed.clear()
     return { cycle, hasChoice }
   }
 
@@ -130,7 +139,9 @@ export class DeadlockSearch {
   }
 
   #addKeepersOf(hold: ResourceHold, from: Claim): void {
-    for (let waiter = hold.owner.firstWaiter; waiter !== undefined; waiter = waiter.nextOfOwner) {
+    if (this.#followed.has(hold)) return
+    if (hold.call !== undefined) this.#followed.add(hold)
+    for (const waiter of this.#calls.mayKeep(hold, this.#keeps)) {
       if (this.#keeps(hold, waiter)) this.#add(waiter, from)
       this.#steps += this.#weight
     }
@@ -150,8 +161,8 @@ interface Round {
   readonly hasChoice: boolean
 }
 
-function isOfWholeOwner({ isOfTask, isScoped }: ResourceHold): boolean {
-  return !isOfTask && !isScoped
+function isOfWholeOwner({ call, isOfTask, isScoped }: ResourceHold): boolean {
+  return call === undefined && !isOfTask && !isScoped
 }
 
 function holdsTrackedReentrantLock(owner: Owner): boolean {
@@ -179,11 +190,18 @@ function buildCycle(last: Claim, keeps: KeepRule): Cycle {
   }
   claims.reverse()
   const waiters = claims.map(({ waiter }) => waiter)
-  const isBehind = claims.map((claim, at) => !isHeldUpBy(claim, waiters[(at + 1) % waiters.length]!, keeps))
-  return cycleOf(waiters, members.reverse(), isBehind)
+  const holds = claims.map((claim, at) => blockingHoldOf(claim, waiters[(at + 1) % waiters.length]!, keeps))
+  const isBehind = holds.map((hold) => hold === undefined)
+  return cycleOf(waiters, members.reverse(), isBehind, holds)
 }
 
-function isHeldUpBy(claim: Claim, keeper: Waiter, keeps: KeepRule): boolean {
-  const hold = claim.resource.holdOf(keeper.owner)
-  return hold !== undefined && claim.isBlockedBy(hold) && keeps(hold, keeper)
+/** Returns a hold that blocks `claim`, and that `keeper` keeps. A hold that it certainly keeps is preferred. */
+function blockingHoldOf(claim: Claim, keeper: Waiter, keeps: KeepRule): ResourceHold | undefined {
+  let found: ResourceHold | undefined
+  for (let hold = claim.resource.firstHold; hold !== undefined; hold = hold.nextOfResource) {
+    if (!claim.isBlockedBy(hold) || !keeps(hold, keeper)) continue
+    if (hold.isKeptBy(keeper)) return hold
+    found ??= hold
+  }
+  return found
 }

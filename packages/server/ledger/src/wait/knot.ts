@@ -1,7 +1,8 @@
 import { type Claim, type Owner, type ResourceHold, type Waiter, waitersOf } from '../graph.ts'
 import { nameOf } from '../names.ts'
+import type { Calls } from './calls.ts'
 import { type Cycle, type CycleMember, cycleOf } from './cycle.ts'
-import { type KeepRule, knownKeeps } from './overdue.ts'
+import { type KeepRule, knownKeeps } from './keeps.ts'
 
 /**
  * Searches for a deadlock in which some requests wait for a license unit, which any of several owners could release.
@@ -20,6 +21,7 @@ import { type KeepRule, knownKeeps } from './overdue.ts'
  */
 export class KnotSearch {
   readonly #stepsMax: number
+  readonly #calls: Calls
   #steps = 0
   #keeps = knownKeeps
   /**
@@ -28,18 +30,15 @@ export class KnotSearch {
    */
   #weight = 1
 
-  constructor(stepsMax: number) {
+  constructor(stepsMax: number, calls: Calls) {
+    this.#calls = calls
     this.#stepsMax = stepsMax
   }
 
-  /**
-   * Finds a deadlock cycle that leads back to something the owner holds. It starts at the request `from`, or at all
-   * waiting requests of the owner if `from` is undefined.
-   */
-  find(owner: Owner, from: Waiter | undefined, keeps: KeepRule): Cycle | undefined {
+  /** Finds a deadlock cycle that leads from the owner's requests `starts` back to something that they keep. */
+  find(owner: Owner, starts: readonly Waiter[], keeps: KeepRule): Cycle | undefined {
     this.#steps = 0
     this.#keeps = keeps
-    const starts = from === undefined ? waitersOf(owner) : [from]
     const stuck = this.#gather(starts)
     this.#reduce(stuck)
     return this.#steps > this.#stepsMax ? undefined : this.#shortest(owner, starts, stuck)
@@ -49,7 +48,7 @@ export class KnotSearch {
     const found = new Set(starts)
     for (const waiter of found) {
       for (const obstacle of this.#obstacles(waiter, undefined)) {
-        for (const each of nextOf(obstacle, this.#keeps)) found.add(each)
+        for (const each of this.#nextOf(obstacle)) found.add(each)
       }
     }
     return found
@@ -69,9 +68,10 @@ export class KnotSearch {
       for (const obstacle of this.#obstacles(waiter, stuck)) {
         const step = { waiter, obstacle }
         const { ahead, hold } = obstacle
-        const isKept = hold === undefined || starts.every((start) => this.#keeps(hold, start))
-        if (ahead === undefined && obstacle.owner === owner && isKept) return buildCycle(step, cameFrom)
-        for (const each of nextOf(obstacle, this.#keeps)) {
+        const isKept =
+          hold === undefined ? obstacle.owner === owner : starts.every((start) => this.#keeps(hold, start))
+        if (ahead === undefined && isKept) return buildCycle(step, cameFrom)
+        for (const each of this.#nextOf(obstacle)) {
           if (stuck.has(each) && !cameFrom.has(each)) cameFrom.set(each, step)
         }
       }
@@ -102,7 +102,7 @@ export class KnotSearch {
     const name = nameOf(claim.resource.key)
     for (let hold = claim.resource.firstHold; hold !== undefined; hold = hold.nextOfResource) {
       const { owner } = hold
-      if (!this.#isAnyStuck(keepersOf(hold, this.#keeps), isStuck) || !claim.isBlockedBy(hold)) continue
+      if (!this.#isAnyStuck(this.#keepersOf(hold), isStuck) || !claim.isBlockedBy(hold)) continue
       found.push({ owner, hold, ahead: undefined, name, product: undefined })
     }
     for (const { waiter: ahead } of claim.ahead()) {
@@ -110,6 +110,19 @@ export class KnotSearch {
       if (this.#isAnyStuck([ahead], isStuck))
         found.push({ owner: ahead.owner, ahead, name, product: undefined })
     }
+  }
+
+  #keepersOf(hold: ResourceHold): Waiter[] {
+    return this.#calls.mayKeep(hold, this.#keeps).filter((waiter) => this.#keeps(hold, waiter))
+  }
+
+  /**
+   * Returns the waiting requests that must end before this blocker (a hold, a license unit or an earlier request) can go
+   * away.
+   */
+  #nextOf({ owner, ahead, hold }: Obstacle): Waiter[] {
+    if (ahead !== undefined) return [ahead]
+    return hold === undefined ? nonLicenseWaitersOf(owner) : this.#keepersOf(hold)
   }
 
   /** Returns whether any of these waiting requests is stuck, which keeps its owner from releasing what it holds. */
@@ -147,30 +160,19 @@ function nonLicenseWaitersOf(owner: Owner): Waiter[] {
   return waitersOf(owner).filter(({ hasChoice }) => !hasChoice)
 }
 
-function keepersOf(hold: ResourceHold, keeps: KeepRule): Waiter[] {
-  return waitersOf(hold.owner).filter((waiter) => keeps(hold, waiter))
-}
-
-/**
- * Returns the waiting requests that must end before this blocker (a hold, a license unit or an earlier request) can go
- * away.
- */
-function nextOf({ owner, ahead, hold }: Obstacle, keeps: KeepRule): Waiter[] {
-  if (ahead !== undefined) return [ahead]
-  return hold === undefined ? nonLicenseWaitersOf(owner) : keepersOf(hold, keeps)
-}
-
 function buildCycle(last: Step, cameFrom: ReadonlyMap<Waiter, Step | undefined>): Cycle {
   const waiters: Waiter[] = []
   const members: CycleMember[] = []
   const isBehind: boolean[] = []
+  const holds: (ResourceHold | undefined)[] = []
   for (let step: Step | undefined = last; step !== undefined; step = cameFrom.get(step.waiter)) {
     const { owner } = step.waiter
     const { name, product } = step.obstacle
     waiters.push(step.waiter)
     isBehind.push(step.obstacle.ahead !== undefined)
+    holds.push(step.obstacle.hold)
     const member = { session: owner.session.id, owner: owner.name, name }
     members.push(product === undefined ? member : { ...member, product })
   }
-  return cycleOf(waiters.reverse(), members.reverse(), isBehind.reverse())
+  return cycleOf(waiters.reverse(), members.reverse(), isBehind.reverse(), holds.reverse())
 }

@@ -28,14 +28,16 @@ export class Passers {
 }
 
 /**
- * Returns a request that will overtake lock queues, together with its owner's earlier requests in the same queues. They
+ * Returns a request that will overtake lock queues, together with its owner's earlier re-entrant requests in the same queues. They
  * must overtake together, so that the earlier request is granted first. Otherwise the client would get re-entrance
  * count 2 before count 1, and would conclude that it has lost the lock.
  */
 export function withEarlierOwnWaiters(waiter: Waiter): Waiter[] {
+  if (waiter.call !== undefined) return [waiter]
   const found: Waiter[] = []
   const wanted = new Set<Resource>()
   for (let each: Waiter | undefined = waiter; each !== undefined; each = each.previousOfOwner) {
+    if (each.call !== undefined) continue
     if (each !== waiter && !each.claims.some(({ resource }) => wanted.has(resource))) continue
     found.push(each)
     for (const { resource } of each.claims) wanted.add(resource)

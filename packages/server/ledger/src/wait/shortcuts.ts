@@ -7,8 +7,8 @@ import type { Claim, Waiter } from '../graph.ts'
 export type AheadRule = (claim: Claim) => Iterable<Claim>
 
 /**
- * Lets the periodic deadlock checks skip most of a long lock queue. All requests in a queue are checked at the same
- * moment, so walking the whole queue for each of them would take quadratic time.
+ * Lets a deadlock search skip most of a long lock queue. Walking the whole queue for each of its requests would take
+ * quadratic time.
  *
  * A search from request R skips an earlier request that asks only for the same lock, unless that request is exclusive
  * and R is shared. Every holder that blocks the skipped request also blocks R, so the search reaches the same holders.
@@ -23,10 +23,10 @@ export class QueueShortcuts {
     shared: new Map<Claim, Claim | undefined>(),
   }
 
-  /** Empties the cache. Call it whenever a request leaves its queues. */
-  clear(): void {
-    if (this.#stops.exclusive.size > 0) this.#stops.exclusive.clear()
-    if (this.#stops.shared.size > 0) this.#stops.shared.clear()
+  /** Removes a place from the cache. Call it when the request leaves that queue. */
+  forget(claim: Claim): void {
+    if (this.#stops.exclusive.size > 0) this.#stops.exclusive.delete(claim)
+    if (this.#stops.shared.size > 0) this.#stops.shared.delete(claim)
   }
 
   /**
@@ -60,7 +60,8 @@ export class QueueShortcuts {
     const passed: Claim[] = []
     let stop: Claim | undefined = from
     do {
-      if (stops.has(stop)) {
+      // Requests join a queue only at its end, so a cached place stays right for as long as its request waits.
+      if (stops.has(stop) && stops.get(stop)?.waiter.gone !== true) {
         stop = stops.get(stop)
         break
       }

@@ -1,12 +1,13 @@
-import type { Waiter } from '../graph.ts'
+import { callKinds, type Waiter } from '../graph.ts'
 import { JobWaiter } from '../job/waits.ts'
 import { CheckoutWaiter } from '../license/checkout.ts'
 import { LockWaiter } from '../lock/acquire.ts'
-import { count, flag, list, ms, optional, rowOf, type TypeOf, text, whole } from '../row-shape.ts'
+import { count, flag, list, ms, optional, rowOf, type TypeOf, text, tuple, whole } from '../row-shape.ts'
 import { PermitWaiter } from '../semaphore/acquire.ts'
 import type { State } from '../state.ts'
 import { byKey, type Table } from '../table.ts'
 import { oneClaim } from './claims.ts'
+import { CycleCheck } from './hinted-cycles.ts'
 
 const shape = rowOf({
   session: count,
@@ -38,6 +39,13 @@ const shape = rowOf({
    * without duplicates.
    */
   places: optional(list(count)),
+  /** The kind of call, as an index into `callKinds`. Absent if the owner itself will be the holder. */
+  call: optional(count),
+  proofs: optional(list(count)),
+  hints: optional(list(count)),
+  passes: optional(count),
+  /** The timer of a cycle with a hint: [its end in cluster time (ms), its `order`]. */
+  check: optional(tuple(ms, count)),
 })
 export type WaiterRow = TypeOf<typeof shape>
 
@@ -58,13 +66,16 @@ export const waiterTable: Table<'w', WaiterRow> = {
       waiter.isOverdue = value.overdue === true
       waiter.laterMs = value.laterMs === -1 ? Number.POSITIVE_INFINITY : value.laterMs
       waiter.isPassing = value.passing === true
+      waiter.passes = value.passes ?? 0
+      waiter.check = value.check && new CycleCheck(waiter, ...value.check)
       atEnd(() => state.waiters.enqueue(waiter))
     }
   },
 }
 
 function restoreWaiter({ sessions, locks, semaphores, licenses, jobWaits }: State, row: WaiterRow): Waiter {
-  const fields = { ...row, deadlineMs: row.deadlineMs < 0 ? Number.POSITIVE_INFINITY : row.deadlineMs }
+  const deadlineMs = row.deadlineMs < 0 ? Number.POSITIVE_INFINITY : row.deadlineMs
+  const fields = { ...row, deadlineMs, call: row.call === undefined ? undefined : callKinds[row.call] }
   const owner = sessions.get(row.session).owner(row.owner)
   const { claims } = row
   if ('license' in claims) return CheckoutWaiter.restore(licenses, owner, claims.license, fields)

@@ -6,13 +6,12 @@ import { type Refusal, type Result, refuse } from '../result.ts'
 import { StoredAnswer } from '../session/answer.ts'
 import { keepAnswer } from '../session/kept-answers.ts'
 import { resultToStore } from '../stored-result.ts'
+import { Calls } from './calls.ts'
 import { Candidates } from './candidates.ts'
-import { planCheck } from './checks.ts'
-import { DeadlockSearch } from './deadlock.ts'
-import { isBehindOwnTask } from './hidden-waits.ts'
-import { assumedKeeps, hasLasted, type KeepRule, knownKeeps, OVERDUE_MS } from './overdue.ts'
-import { Passers, withEarlierOwnWaiters } from './passers.ts'
-import { QueueShortcuts } from './shortcuts.ts'
+import { HintedCycles } from './hinted-cycles.ts'
+import { Guesses } from './older-libraries/guesses.ts'
+import { Passers } from './passers.ts'
+import { Resolver } from './resolver.ts'
 
 /**
  * Returns true for the refusal `namespaceBusy`. If the request has an idempotency key, that refusal must not be stored,
@@ -27,6 +26,8 @@ export function isBusyRefusal(result: Result): boolean {
  * free, the oldest such request is granted. Only the requests that a change may have unblocked are checked.
  */
 export class Waiters {
+  readonly calls = new Calls()
+  readonly hinted: HintedCycles
   readonly #core: Core
   readonly #hardlocks: Hardlocks
   /**
@@ -38,13 +39,13 @@ export class Waiters {
   readonly #lines: WaitQueue[] = []
   readonly #candidates = new Candidates()
   readonly #passers = new Passers()
-  readonly #shortcuts = new QueueShortcuts()
   /**
    * The owners that need a deadlock search at the end of the current command. They already wait, and a change of their
    * holds or queue positions may have closed a cycle.
    */
   readonly #ownersToSearch: Owner[] = []
-  readonly #search: DeadlockSearch
+  readonly #resolver: Resolver
+  readonly #guesses: Guesses
   /**
    * The waiting request that the current command has just created. If its wait ends within that command, `Ledger.apply`
    * returns the answer, instead of sending it to the answer callback.
@@ -55,7 +56,13 @@ export class Waiters {
   constructor(core: Core, hardlocks: Hardlocks) {
     this.#core = core
     this.#hardlocks = hardlocks
-    this.#search = new DeadlockSearch(core.limits.deadlockStepsMax)
+    this.#resolver = new Resolver(core.limits.deadlockStepsMax, this.calls, {
+      markPassing: (waiter) => this.#markPassing(waiter),
+      refuse: (waiter, refusal) => this.refuse(waiter, refusal),
+      grantAll: () => this.#grantAll(),
+    })
+    this.hinted = new HintedCycles(core, this.#resolver)
+    this.#guesses = new Guesses(core, this.#resolver)
   }
 
   /**
@@ -66,25 +73,10 @@ export class Waiters {
     this.enqueue(waiter)
     this.#core.rows.mark(waiter)
     this.#applying = waiter
-    if (!this.#search.canClose(waiter.owner)) return
-    this.#breakCycles(waiter.owner, waiter)
-    this.#passInAssumedCycles(waiter)
-  }
-
-  /**
-   * Searches for possible deadlocks that involve `waiter`, and breaks them by letting a request overtake its queues. A
-   * request with the flag `unsure` may not list all locks that its caller holds, so the search assumes that all
-   * re-entrant locks of its owner stay held. That guess may be wrong, so it justifies a refusal only after
-   * `OVERDUE_MS`. Overtaking makes no request fail, so it happens at once.
-   */
-  #passInAssumedCycles(waiter: Waiter): void {
-    const keeps = assumedKeeps(() => true)
-    while (!waiter.gone) {
-      const passer = this.#search.find(waiter.owner, waiter, keeps)?.passer
-      if (passer === undefined) return
-      this.#letPass(passer)
-      this.#grantAll()
-    }
+    if (!this.#resolver.search.canClose(waiter.owner) && !this.calls.namesWantedLock(waiter)) return
+    this.#resolver.breakCycles(waiter.owner, waiter)
+    if (waiter.call === undefined) this.#guesses.started(waiter)
+    this.hinted.follow(waiter)
   }
 
   /**
@@ -97,6 +89,8 @@ export class Waiters {
     if (waiter.request !== '') waiter.owner.session.requests.set(waiter.request, waiter.id)
     for (const claim of waiter.claims) claim.resource.addClaim(claim)
     if (waiter.isPassing) this.#passers.add(waiter)
+    this.calls.addWaiter(waiter)
+    if (waiter.check !== undefined) this.#core.timers.set(waiter.check)
     waiter.join()
     if (Number.isFinite(waiter.deadlineMs)) this.#core.timers.set(waiter)
   }
@@ -128,7 +122,7 @@ export class Waiters {
     // Skip an owner that was just scheduled for a deadlock search, so that a release of many locks causes only one
     // search.
     if (this.#ownersToSearch.at(-1) === owner) return
-    if (this.#search.canCloseLate(owner)) this.#ownersToSearch.push(owner)
+    if (this.#resolver.search.canCloseLate(owner)) this.#ownersToSearch.push(owner)
   }
 
   /** Ends a waiting request with a refusal. */
@@ -145,59 +139,8 @@ export class Waiters {
   }
 
   timeout(waiter: Waiter): void {
-    if (waiter.laterMs !== undefined) this.#check(waiter, waiter.laterMs)
-    else if (waiter.waitMs < 0) this.#markOverdue(waiter)
-    else this.#endAtTimeLimit(waiter)
-  }
-
-  #endAtTimeLimit(waiter: Waiter): void {
-    this.#breakAssumedCycles(
-      waiter,
-      assumedKeeps(() => true),
-      true,
-    )
-    if (waiter.gone) return
+    if (!this.#guesses.isOver(waiter)) return
     this.refuse(waiter, this.#isBlockedByHardlock(waiter) ? refuse('noHardlock') : waiter.timeout())
-  }
-
-  #markOverdue(waiter: Waiter): void {
-    waiter.isOverdue = true
-    this.#check(waiter, Number.POSITIVE_INFINITY)
-    this.#breakCycles(waiter.owner, waiter)
-  }
-
-  #check(waiter: Waiter, deadlineMs: number): void {
-    this.#waitUntil(waiter, deadlineMs)
-    if (!waiter.isPassing && isBehindOwnTask(waiter, this.#core, this.#shortcuts)) this.#letPass(waiter)
-    const isLate = ({ sinceMs }: { readonly sinceMs: number }) =>
-      hasLasted(OVERDUE_MS, sinceMs, this.#core.wallMs)
-    if (waiter.isUnsure && isLate(waiter)) this.#breakAssumedCycles(waiter, assumedKeeps(isLate), false)
-  }
-
-  /**
-   * Breaks the possible deadlocks that involve `waiter`. The rule `keeps` guesses which locks a caller holds beyond
-   * those that its request lists. Because of that guess, the request that is refused to break a cycle is never one
-   * whose list is known to be complete.
-   *
-   * @param isEnding true if the time limit of `waiter` is over. `waiter` is then the request to refuse, because it
-   *   fails anyway.
-   */
-  #breakAssumedCycles(waiter: Waiter, keeps: KeepRule, isEnding: boolean): void {
-    if (waiter.knowsItsLocks || !this.#search.canClose(waiter.owner)) return
-    // A quick search first shows whether there is a deadlock at all. It skips some queued requests, so the full search
-    // below must choose the request to refuse.
-    if (this.#search.find(waiter.owner, waiter, keeps, this.#shortcuts.backTo(waiter)) === undefined) return
-    const choose = (victim: Waiter) => (isEnding || victim.knowsItsLocks ? waiter : victim)
-    this.#breakCycles(waiter.owner, waiter, keeps, choose)
-  }
-
-  /** Gives a waiting request whose timer has fired its next deadline, and sets the timer again if necessary. */
-  #waitUntil(waiter: Waiter, deadlineMs: number): void {
-    waiter.deadlineMs = deadlineMs
-    waiter.laterMs = undefined
-    planCheck(waiter, this.#core.timeMs)
-    if (Number.isFinite(waiter.deadlineMs)) this.#core.timers.set(waiter)
-    this.#core.rows.mark(waiter)
   }
 
   /** Returns whether a waiting request can be granted now. */
@@ -243,7 +186,9 @@ export class Waiters {
       if (isSettled && this.#candidates.isEmpty) return
       this.#grantAll()
       const suspect = this.#ownersToSearch.shift()
-      if (suspect !== undefined) this.#breakCycles(suspect, undefined)
+      if (suspect === undefined) continue
+      this.#resolver.breakCycles(suspect, undefined)
+      this.hinted.followAllOf(suspect)
     }
   }
 
@@ -277,11 +222,12 @@ export class Waiters {
 
   /**
    * Schedules a check of the requests that may get this resource next: the head of its queue, and those whose position
-   * does not matter. These are the requests of its only holder, and the requests that may overtake the queue.
+   * does not matter. These are the requests of its only holder, if that can re-enter, and the requests that may overtake the queue.
    */
   #nominate(resource: Resource): void {
     if (resource.firstClaim !== undefined) this.#candidates.push(resource.firstClaim.waiter)
-    if (resource.holdCount === 1) this.#nominateAllOf(resource.firstHold!.owner)
+    const only = resource.holdCount === 1 ? resource.firstHold : undefined
+    if (only !== undefined && only.call === undefined) this.#nominateAllOf(only.owner)
     const passers = this.#passers.at(resource)
     if (passers !== undefined) for (const waiter of passers) this.#candidates.push(waiter)
   }
@@ -308,8 +254,13 @@ export class Waiters {
     // Find out whether other requests wait for a lock that was just granted. Some may be from the same owner. These can
     // then re-enter the lock without waiting for their turn, so they must be checked for a grant.
     const isWanted = waiter.claims.some(({ resource }) => resource.firstClaim !== undefined)
-    if (isFirstHold && isWanted) this.#nominateAllOf(owner)
-    this.suspect(owner)
+    if (waiter.call === undefined) {
+      if (isFirstHold && isWanted) this.#nominateAllOf(owner)
+      this.suspect(owner)
+    } else if (isWanted && (waiter.call === 'handle' || owner.otherWaitCount > 0)) {
+      // The new lock is a hint for requests of its owner that already wait, and so may have closed a cycle.
+      this.hinted.checkLater(owner)
+    }
   }
 
   #dequeue(waiter: Waiter): void {
@@ -318,12 +269,14 @@ export class Waiters {
     waiter.owner.session.waiting.delete(waiter.id)
     waiter.owner.removeWaiter(waiter)
     waiter.leave()
-    this.#shortcuts.clear()
+    this.calls.removeWaiter(waiter)
+    if (waiter.check !== undefined) this.#core.timers.clear(waiter.check)
     if (waiter.isPassing) this.#passers.remove(waiter)
     for (const claim of waiter.claims) {
       const { resource } = claim
       const wasFirst = resource.firstClaim === claim
       resource.removeClaim(claim)
+      this.#resolver.shortcuts.forget(claim)
       // If the removed request was first in the queue, check the new first request for a grant. The others need no
       // check: they either still wait behind it, or may skip the queue and so were not blocked by the removed request.
       if (wasFirst && resource.firstClaim !== undefined) this.#candidates.push(resource.firstClaim.waiter)
@@ -341,34 +294,10 @@ export class Waiters {
     this.#core.sink.answer(session.id, waiter.id, result)
   }
 
-  /**
-   * Resolves the deadlocks that involve the given waiting request, or any request of the owner if none is given. For
-   * each cycle, either one request is allowed to overtake its queues, or one victim is refused so that the others can
-   * continue.
-   */
-  #breakCycles(
-    owner: Owner,
-    waiter: Waiter | undefined,
-    keeps = knownKeeps,
-    choose = (victim: Waiter) => victim,
-  ): void {
-    while (waiter?.gone !== true) {
-      const cycle = this.#search.find(owner, waiter, keeps)
-      if (cycle === undefined) return
-      const victim = choose(cycle.victim)
-      if (cycle.passer !== undefined) this.#letPass(cycle.passer)
-      else this.refuse(victim, victim.deadlock(cycle.members))
-      this.#grantAll()
-    }
-  }
-
-  #letPass(passer: Waiter): void {
-    for (const waiter of withEarlierOwnWaiters(passer)) {
-      if (waiter.isPassing) continue
-      waiter.isPassing = true
-      this.#passers.add(waiter)
-      this.#core.rows.mark(waiter)
-      this.#candidates.push(waiter)
-    }
+  #markPassing(waiter: Waiter): void {
+    waiter.isPassing = true
+    this.#passers.add(waiter)
+    this.#core.rows.mark(waiter)
+    this.#candidates.push(waiter)
   }
 }

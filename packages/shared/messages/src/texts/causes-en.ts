@@ -356,6 +356,7 @@ export const causesEn = {
   'cause.database': "The tables of the library in the application's database cannot be used. ({message})",
   'cause.notInTransaction': 'The number was drawn outside of a transaction. ({message})',
   'cause.transactionLost': 'The transaction of the draw has failed or ended early. ({message})',
+  'cause.lockInTransaction': 'A lock was taken inside a transaction. ({message})',
   'cause.nestedTransaction': 'A transaction was begun inside another one. ({message})',
   'cause.sharedConnection': 'The library got a connection that is in another transaction. ({message})',
   'cause.wrongDatabase':

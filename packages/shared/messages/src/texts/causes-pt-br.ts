@@ -355,6 +355,7 @@ export const causesPtBr: Readonly<Record<keyof typeof causesEn, string>> = {
     'As tabelas da biblioteca no banco de dados da aplicação não podem ser usadas. ({message})',
   'cause.notInTransaction': 'O número foi pego fora de uma transação. ({message})',
   'cause.transactionLost': 'A transação do número falhou ou terminou antes da hora. ({message})',
+  'cause.lockInTransaction': 'Uma trava foi pega dentro de uma transação. ({message})',
   'cause.nestedTransaction': 'Uma transação foi aberta dentro de outra. ({message})',
   'cause.sharedConnection': 'A biblioteca recebeu uma conexão que está em outra transação. ({message})',
   'cause.wrongDatabase': 'A conexão leva a outro banco ou esquema, e não ao que foi aberto. ({message})',

@@ -2,8 +2,8 @@ import { limits } from '../limits.ts'
 import { operation } from '../operation.ts'
 import { list, readField, readOptional } from '../schema/containers.ts'
 import { boolean, count, integer, name } from '../schema/scalars.ts'
-import { byDefault, documented, optional } from '../schema/schema.ts'
-import { lockRequests, owner, token, waitMs } from './shapes.ts'
+import { byDefault, documented, hintSince, optional, since } from '../schema/schema.ts'
+import { lockCall, lockRequests, owner, token, waitMs } from './shapes.ts'
 
 const wait = byDefault(waitMs, 0)
 const priority = byDefault(
@@ -13,7 +13,7 @@ const priority = byDefault(
 )
 const ofTask = optional(
   boolean,
-  'True: the lock belongs to one task of the owner. In the search for deadlocks, its release waits only for requests that name it in `within`, and not for every request of the owner.',
+  'Only the libraries of 0.6.0 send this field and the next four. True: the lock belongs to one task of the owner. In the search for deadlocks, its release waits only for requests that name it in `within`, and not for every request of the owner.',
 )
 const within = optional(
   list(token, { max: limits.withinMax }),
@@ -31,9 +31,31 @@ const unsure = optional(
   boolean,
   'True: the holder of a re-entrant lock that `inside` omits may be waiting for this request, as for a worker thread. After 10 s, or when a time limit ends, the request counts as inside all re-entrant locks of its owner.',
 )
+const tokens = list(token, { max: limits.withinMax })
+const proofs = since(
+  10,
+  optional(
+    tokens,
+    'Tokens of locks of this session that certainly stay held until this request ends. A cycle through them is resolved at once.',
+  ),
+)
+const hints = since(
+  10,
+  optional(
+    tokens,
+    "Tokens of locks of this session that may stay held until this request ends. If the field is present, even empty, the owner's handles and re-entrant locks are hints too. A hint never grants a lock. A cycle through one ends after 5 s.",
+  ),
+)
+const ownerless = hintSince(
+  10,
+  optional(
+    boolean,
+    'The gateway sets it for a request without an owner. From feature level 10 on, it counts as `call: block`.',
+  ),
+)
 const counts = documented(
   list(count, { max: limits.locksPerRequestMax }),
-  'How many times the owner holds each name now, in the order of `locks`.',
+  'How many times the owner holds each name now, in the order of `locks`. With `call`, each count is 1.',
 )
 
 /** Acquires one or several locks atomically: all of them or none. */
@@ -45,31 +67,63 @@ export const lockAcquire = operation({
   scope: 'namespace',
   waits: true,
   doc: 'Takes all locks or none. It holds none of them while it waits. Each name has a queue: first come, first served. A lock of one company or branch has the name `NAME@COMPANY/BRANCH`, for example `MATA410@01/0101`; clients in all languages use this form.',
-  fields: { owner, locks: lockRequests, waitMs: wait, priority, ofTask, within, scoped, inside, unsure },
+  fields: {
+    owner,
+    locks: lockRequests,
+    waitMs: wait,
+    priority,
+    ofTask,
+    within,
+    scoped,
+    inside,
+    unsure,
+    call: lockCall,
+    proofs,
+    hints,
+    ownerless,
+  },
   result: { token, counts },
   example: { owner: 'u1', locks: [{ name: 'SA1000001' }], waitMs: 5_000 },
   exampleResult: { token: 42, counts: [1] },
   build: (reader) => {
-    const request = {
-      op: 'lock.acquire',
-      owner: readField(reader, owner),
-      locks: readField(reader, lockRequests),
-      waitMs: readField(reader, wait),
-      priority: readField(reader, priority),
-    } as const
+    const who = readField(reader, owner)
+    const locks = readField(reader, lockRequests)
+    const waits = readField(reader, wait)
+    const rank = readField(reader, priority)
     const isOfTask = readOptional(reader, ofTask)
-    const tokens = readOptional(reader, within)
+    const ownTokens = readOptional(reader, within)
     const isScoped = readOptional(reader, scoped)
     const names = readOptional(reader, inside)
     const isUnsure = readOptional(reader, unsure)
-    if ((isOfTask ?? tokens ?? isScoped ?? names ?? isUnsure) === undefined) return request
+    const call = readOptional(reader, lockCall)
+    const proven = readOptional(reader, proofs)
+    const hinted = readOptional(reader, hints)
+    const isOwnerless = readOptional(reader, ownerless)
+    if ((isOfTask ?? ownTokens ?? isScoped ?? names ?? isUnsure ?? proven ?? isOwnerless) === undefined) {
+      // Nearly every request has one of these forms. Whole literals are faster to build than spreads.
+      if (call === undefined && hinted === undefined)
+        return { op: 'lock.acquire', owner: who, locks, waitMs: waits, priority: rank }
+      if (call !== undefined) {
+        return hinted === undefined
+          ? { op: 'lock.acquire', owner: who, locks, waitMs: waits, priority: rank, call }
+          : { op: 'lock.acquire', owner: who, locks, waitMs: waits, priority: rank, call, hints: hinted }
+      }
+    }
     return {
-      ...request,
+      op: 'lock.acquire',
+      owner: who,
+      locks,
+      waitMs: waits,
+      priority: rank,
       ...(isOfTask !== undefined && { ofTask: isOfTask }),
-      ...(tokens && { within: tokens }),
+      ...(ownTokens && { within: ownTokens }),
       ...(isScoped !== undefined && { scoped: isScoped }),
       ...(names && { inside: names }),
       ...(isUnsure !== undefined && { unsure: isUnsure }),
+      ...(call && { call }),
+      ...(proven && { proofs: proven }),
+      ...(hinted && { hints: hinted }),
+      ...(isOwnerless !== undefined && { ownerless: isOwnerless }),
     }
   },
   buildResult: (reader) => ({ token: readField(reader, token), counts: readField(reader, counts) }),

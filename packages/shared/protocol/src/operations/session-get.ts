@@ -9,7 +9,11 @@ const holding = struct({
   kind: oneOf('lock', 'code', 'semaphore', 'license', 'reservation'),
   owner,
   name: byDefault(text({ max: limits.nameSizeMax, plain: true }), '', 'Of a lock, a code or a semaphore.'),
-  id: byDefault(count, 0, 'Number of a grant, or id of a reservation.'),
+  id: byDefault(
+    count,
+    0,
+    'Number of a grant, id of a reservation, or token of a lock that was taken with `call`.',
+  ),
 })
 
 /** Returns one session, with the counts of the locks, reservations and other things that it holds. */

@@ -1,7 +1,7 @@
 import { limits } from '../limits.ts'
 import { list, readField, readOptional, struct } from '../schema/containers.ts'
 import { boolean, bytes, count, integer, name, oneOf, signed, text, word } from '../schema/scalars.ts'
-import { byDefault, documented, optional, type Schema } from '../schema/schema.ts'
+import { byDefault, documented, optional, type Schema, since } from '../schema/schema.ts'
 
 // This file has the field schemas that several operations on sessions, locks and sequences share.
 
@@ -76,13 +76,20 @@ export const lockRequests = documented(
   }),
   'All of them or none are taken. A repeated name counts once, and is exclusive if any of its items is. Only a client that has announced the feature `repeats` may repeat one.',
 )
+export const lockCall = since(
+  10,
+  optional(
+    oneOf('block', 'handle'),
+    'Makes this request a holder of its own, which also excludes the other requests of its owner. Its token releases it. A `block` ends with a piece of code. A `handle` may be kept anywhere, so it is a hint for the other requests of its owner. Absent: the owner is the holder, and gets its names again at once. Send it only to a node that has announced the feature `calls`.',
+  ),
+)
 export const lockNames = documented(
   list(name, { min: 1, max: limits.locksPerRequestMax }),
   'A repeated name counts once.',
 )
 export const grantToken = optional(
   token,
-  "Token of the grant. It is refused if it is older than the owner's present hold on a name.",
+  "Token of the grant. It is required for a lock that was taken with `call`. It is refused if it is older than the owner's present hold on a name.",
 )
 export const grantMode = optional(
   mode,

@@ -1,4 +1,5 @@
-import { type Owner, ResourceHold, type Waiter } from '../graph.ts'
+import { type Owner, ResourceHold, type Waiter } from '../../graph.ts'
+import type { KeepRule } from '../keeps.ts'
 
 // After a lock request has waited for `OVERDUE_MS`, the deadlock search assumes that its caller holds more locks than
 // the request lists. Otherwise an incomplete list could hide a deadlock forever. There are two cases.
@@ -16,11 +17,6 @@ import { type Owner, ResourceHold, type Waiter } from '../graph.ts'
 
 export const OVERDUE_MS = 10_000
 
-/** A rule that tells a deadlock search whether a lock or permits stay held for as long as a request waits. */
-export type KeepRule = (hold: ResourceHold, waiter: Waiter) => boolean
-
-export const knownKeeps: KeepRule = (hold, waiter) => hold.isKeptBy(waiter)
-
 /**
  * Returns a cautious rule for the deadlock search. A request with the flag `unsure` may not list all locks that its
  * caller holds. The rule therefore assumes that all re-entrant locks of the request's owner stay held while the request
@@ -31,7 +27,12 @@ export const knownKeeps: KeepRule = (hold, waiter) => hold.isKeptBy(waiter)
 export function assumedKeeps(counts: (each: Waiter | ResourceHold) => boolean): KeepRule {
   return (hold, waiter) =>
     hold.isKeptBy(waiter) ||
-    (waiter.isUnsure && waiter.owner === hold.owner && !hold.isOfTask && counts(waiter) && counts(hold))
+    (waiter.isUnsure &&
+      waiter.owner === hold.owner &&
+      !hold.isOfTask &&
+      hold.call === undefined &&
+      counts(waiter) &&
+      counts(hold))
 }
 
 /**

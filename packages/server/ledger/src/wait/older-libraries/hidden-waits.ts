@@ -1,8 +1,8 @@
-import type { Core } from '../core.ts'
-import type { Claim, ResourceHold, Waiter } from '../graph.ts'
-import { nameOf } from '../names.ts'
+import type { Core } from '../../core.ts'
+import type { Claim, ResourceHold, Waiter } from '../../graph.ts'
+import { nameOf } from '../../names.ts'
+import type { QueueShortcuts } from '../shortcuts.ts'
 import { hasLasted } from './overdue.ts'
-import type { QueueShortcuts } from './shortcuts.ts'
 
 // This file finds wait cycles that the ordinary deadlock search misses. That search follows owners (the users or
 // threads in whose name locks are held). It cannot see a task (a concurrent flow of work in a client) that holds a lock
