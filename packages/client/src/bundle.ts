@@ -1,10 +1,8 @@
-import { RefusedError } from './errors.ts'
 import { holdingsOf } from './holding/holdings.ts'
 import { Grant } from './licenses/license.ts'
-import { Lock } from './locks/lock.ts'
+import { Lock, type LockOptions } from './locks/lock.ts'
 import { exclusiveOf } from './locks/lock-mode.ts'
 import { Permits } from './locks/semaphore.ts'
-import { namesWithin } from './locks/task-locks.ts'
 import { Reservation, Sequence } from './numbers/sequence.ts'
 import type { RequestOf, ResultOf } from './operations.ts'
 import type { Caller, CallOptions } from './session/caller.ts'
@@ -13,7 +11,10 @@ import type { Caller, CallOptions } from './session/caller.ts'
  * One part of a bundle (a request that acquires several resources atomically): an operation and its fields, without
  * `owner` and `waitMs`.
  */
-export type BundlePart = RequestOf<'bundle'>['parts'][number]
+export type BundlePart = Exclude<WirePart, { op: 'lock.acquire' }> | LockPart
+
+type WirePart = RequestOf<'bundle'>['parts'][number]
+type LockPart = Omit<Extract<WirePart, { op: 'lock.acquire' }>, 'call'> & Pick<LockOptions, 'reentrant'>
 
 interface HeldBy {
   'license.checkout': Grant
@@ -68,46 +69,28 @@ export class Bundle<P extends readonly BundlePart[] = readonly BundlePart[]> {
   }
 }
 
-/**
- * Acquires a bundle (several resources in one atomic request). A bundle never waits. So it is refused if it includes a
- * lock that the same owner already holds as non-reentrant, unless the call is made inside that lock's `withLock`
- * callback.
- */
-export async function takeBundle<P extends readonly BundlePart[]>(
+/** Acquires a bundle (several resources in one atomic request). Its locks are handles, like those of `Owner.lock`. */
+export function takeBundle<P extends readonly BundlePart[]>(
   session: Caller,
   owner: string,
-  parts: P,
+  given: P,
   options: CallOptions,
 ): Promise<Bundle<P>> {
-  const holdings = holdingsOf(session)
   // Any part of the bundle may ask for a shared lock. Record this, so that later release requests say whether they
   // release a shared or an exclusive lock.
-  holdings.hasShared = true
-  // Get the names of the locks that the calling async task holds. Do so before sending the request, because the
-  // response is handled in a different async context.
-  const own = namesWithin(owner)
-  const refusal = (): RefusedError | undefined => {
-    for (const [at, part] of (Array.isArray(parts) ? (parts as P) : []).entries()) {
-      if (part?.op !== 'lock.acquire' || !Array.isArray(part.locks)) continue
-      const barred = part.locks.find(
-        (lock) => holdings.lockQueue.isHeldAlone(owner, lock?.name) && !own.has(lock.name),
-      )
-      if (barred)
-        return new RefusedError('bundle', 'held', { name: barred.name, holders: [], queued: 0, part: at })
-    }
-    return undefined
-  }
-  const early = refusal()
-  if (early !== undefined) throw early
-  const request = { op: 'bundle', owner, parts, waitMs: 0 } as const
-  const [late, bundle] = await session.call(request, options, (result) => {
-    return [refusal(), new Bundle<P>(session, owner, parts, result)] as const
-  })
-  if (late === undefined) return bundle
-  // Another task of this owner got one of the locks as non-reentrant while the bundle's request was in flight. Release
-  // the bundle, and ignore an error of that release, because the caller must get the refusal.
-  await bundle[Symbol.asyncDispose]().catch(() => undefined)
-  throw late
+  holdingsOf(session).hasShared = true
+  const parts = Array.isArray(given) ? given.map(onWire) : given
+  return session.call(
+    { op: 'bundle', owner, parts, waitMs: 0 },
+    options,
+    (result) => new Bundle<P>(session, owner, given, result),
+  )
+}
+
+function onWire(part: BundlePart): WirePart {
+  if (part?.op !== 'lock.acquire') return part
+  const { reentrant, ...rest } = part
+  return reentrant === true ? rest : { ...rest, call: 'handle' }
 }
 
 /**
@@ -141,6 +124,7 @@ function heldOf(caller: Caller, owner: string, part: BundlePart, result: unknown
         token,
         counts,
         exclusive: exclusiveOf(part.locks),
+        isOfCall: part.reentrant !== true,
       })
     }
     case 'semaphore.acquire': {

@@ -14,8 +14,10 @@ import { type SessionLostError, TrancaError } from './errors.ts'
 import type { Wanted } from './licenses/license.ts'
 import { Seat, type SeatOptions } from './licenses/seat.ts'
 import { delayMaxMs } from './limits.ts'
+import { CallOwners } from './locks/call-owners.ts'
+import type { TaskLock, WithLockOptions } from './locks/lock.ts'
 import { LockLease, type LockLeaseOptions } from './locks/lock-lease.ts'
-import { type TaskLock, TaskLocker, type WithLockOptions } from './locks/task-locker.ts'
+import { runBlock } from './locks/take-lock.ts'
 import type { OperationName, RequestOf, ResultOf } from './operations.ts'
 import { resolveSessionOptions, type SessionOptions, within } from './options.ts'
 import { Owner } from './owner.ts'
@@ -74,7 +76,7 @@ export class Connector extends EventEmitter<ConnectorEvents> {
   readonly #caller: ConnectorCaller
   readonly #clock: Clock
   readonly #random: Random
-  readonly #locker: TaskLocker
+  readonly #callOwners = new CallOwners()
   readonly #emergency: Emergency | undefined
 
   /** @throws RangeError for an option out of range */
@@ -113,7 +115,6 @@ export class Connector extends EventEmitter<ConnectorEvents> {
     this.#random = random
     const waitingMax = limits.outstandingMax
     this.#caller = new ConnectorCaller(sessions, { namespace, clock, patienceMs, waitingMax, mode })
-    this.#locker = new TaskLocker(this.#caller)
   }
 
   /** True while the connector has an open session. */
@@ -145,22 +146,24 @@ export class Connector extends EventEmitter<ConnectorEvents> {
 
   /**
    * Runs `work` while holding a lock on one name or on several, and always releases the lock afterwards. The lock excludes
-   * every other task, also in this process. Only calls that begin inside `work`, and before it ends, get the lock again.
-   * An empty list of names locks nothing.
+   * every other call, also in this process. A call inside `work` gets the same names again only if it passes the lock as
+   * `within`. An empty list of names locks nothing.
    *
-   * Call `numbers.transaction` inside `work`, so that the lock is released after the COMMIT. If the lock was lost
-   * meanwhile, the COMMIT stands, and this call fails with `notHolder` or SessionLostError.
+   * Call `numbers.transaction` inside `work`, so that the lock is released after the COMMIT. If the lock is lost before the
+   * COMMIT, the transaction rolls back.
    *
    * @example
    * await tranca.withLock(`order/${id}`, () => invoiceOnce(id), { user: 'ana' })
+   * @throws TrancaError `lockInTransaction` inside `numbers.transaction`
    * @throws the errors of {@link Owner.lock}; RefusedError `emergencyOnly` in emergency mode, without running `work`
    */
-  withLock<T>(
+  async withLock<T>(
     names: string | readonly string[],
     work: (lock: TaskLock) => T | Promise<T>,
     options: WithLockOptions = {},
   ): Promise<T> {
-    return this.#locker.withLock(names, work, options)
+    const asker = { caller: this.#caller, owner: this.#callOwners.next(options.user), isSingleUse: true }
+    return runBlock(asker, names, work, options)
   }
 
   /**

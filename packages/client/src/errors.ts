@@ -142,6 +142,15 @@ function needOfEmergency(operation: string, { name }: Detail): string {
 
 function cureOf(operation: string, cause: string, detail: Detail): string {
   if (cause === 'emergencyOnly') return `: without the cluster, ${needOfEmergency(operation, detail)}`
+  if (detail.hinted === true) {
+    const assumed =
+      cause === 'deadlock'
+        ? 'the cycle is only assumed, because'
+        : 'the holder may be the caller itself, because'
+    return `: ${assumed} this call began inside a lock, or its owner holds one. If the call is part of that lock's work, pass { within: lock }. If not, pass { within: null }`
+  }
+  if (cause === 'levelTooLow' && 'needs' in detail)
+    return ': upgrade all members before the libraries. An administrator begins with: tranca upgrade check'
   if (cause === 'memoryExceeded') return ': an administrator runs tranca doctor, which names what has grown'
   if (cause === 'denied' && Array.isArray(detail.allowed))
     return `: access.rights limits this credential to the namespaces ${detail.allowed.join(', ')}`

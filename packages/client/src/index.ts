@@ -76,11 +76,10 @@ export type {
 export type { Seat, SeatGrant, SeatOptions } from './licenses/seat.ts'
 export type { Limits } from './limits.ts'
 export type { Code } from './locks/code.ts'
-export type { Lock, LockOptions } from './locks/lock.ts'
+export type { BlockOptions, Lock, LockOptions, TaskLock, WithLockOptions } from './locks/lock.ts'
 export type { AcquireLeaseOptions, LockLease, LockLeaseOptions } from './locks/lock-lease.ts'
 export type { NameScope } from './locks/scoped-name.ts'
 export type { AcquireOptions, Permits, Semaphore } from './locks/semaphore.ts'
-export type { TaskLock, WithLockOptions } from './locks/task-locker.ts'
 export type {
   NumberInDoubt,
   Reservation,

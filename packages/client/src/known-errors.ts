@@ -6,6 +6,9 @@ export type Holder = ResultOf<'lock.get'>['holders'][number]
 
 type Explained = ResultOf<'license.explain'>
 
+/** `hinted` says that the lock in the way may be one that the caller holds itself: see `LockOptions.within`. */
+type Hinted = { readonly hinted?: true }
+
 interface Taken {
   readonly name: string
   /**
@@ -49,17 +52,18 @@ interface WrongField {
  * that code lack it.
  */
 export interface ErrorDetails extends Record<NoUnitCode, NoUnit> {
-  held: Taken
+  held: Taken & Hinted
   noPermits: Taken & { readonly total: number; readonly used: number }
   /**
    * The details of a wait that timed out. A wait for a lock or for semaphore permits has the field `name`, and a wait
    * for a license has the field `tried`.
    */
-  timeout: Omit<NoUnit, 'holders'> & {
-    readonly name?: string
-    readonly holders: readonly (Holder | Explained['holders'][number])[]
-  }
-  deadlock: {
+  timeout: Omit<NoUnit, 'holders'> &
+    Hinted & {
+      readonly name?: string
+      readonly holders: readonly (Holder | Explained['holders'][number])[]
+    }
+  deadlock: Hinted & {
     readonly cycle: readonly { readonly session: number; readonly owner: string; readonly name: string }[]
   }
   lockDelay: { readonly name: string; readonly remainingMs: number }

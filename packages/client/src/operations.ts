@@ -58,7 +58,7 @@ export function commandBytes(request: AnyRequest): Uint8Array {
 }
 
 /**
- * The property under which a `session.call` request stores the name of the command that it wraps. The name is needed to
+ * The property under which a `session.call` request stores the command that it wraps. That command is needed to
  * decode the response, which is that of the wrapped command.
  */
 const carried = Symbol('carried')
@@ -73,7 +73,7 @@ export function detachedCall(
   to: Pick<RequestOf<'session.call'>, 'session' | 'key' | 'request'>,
   command: AnyRequest,
 ): RequestOf<'session.call'> {
-  const call = { op: 'session.call', ...to, command: commandBytes(command), [carried]: command.op } as const
+  const call = { op: 'session.call', ...to, command: commandBytes(command), [carried]: command } as const
   return call
 }
 
@@ -82,7 +82,12 @@ export function detachedCall(
  * the wrapped command.
  */
 export function answeredAs(request: AnyRequest): string {
-  return request.op === 'session.call' && carried in request ? (request[carried] as string) : request.op
+  return commandIn(request).op
+}
+
+/** Returns the command that a `session.call` request wraps. Any other request is returned as it is. */
+export function commandIn(request: AnyRequest): AnyRequest {
+  return request.op === 'session.call' && carried in request ? (request[carried] as AnyRequest) : request
 }
 
 /**

@@ -6,12 +6,9 @@ import { besideLicense } from './licenses/beside-license.ts'
 import { type Borrowed, type BorrowOptions, borrowUnit } from './licenses/borrow.ts'
 import { checkoutOf, Grant, Lease, type LicenseOptions, type Wanted } from './licenses/license.ts'
 import { type Code, takeCode } from './locks/code.ts'
-import { Lock, type LockOptions } from './locks/lock.ts'
-import type { LockForm } from './locks/lock-queue.ts'
-import { listOfNames, scopedName } from './locks/scoped-name.ts'
+import type { BlockOptions, Lock, LockOptions } from './locks/lock.ts'
 import { Semaphore } from './locks/semaphore.ts'
-import { takeLock } from './locks/take-lock.ts'
-import { isOfOneTask, isScoped, namesAround, runWithin, tokensAround } from './locks/task-locks.ts'
+import { runBlock, takeHandle } from './locks/take-lock.ts'
 import { type Reservation, Sequence, type SequenceTerms } from './numbers/sequence.ts'
 import { anySignal } from './runtime/any-signal.ts'
 import { releaseAtEnd } from './runtime/disposal.ts'
@@ -32,7 +29,8 @@ export class Owner {
   }
 
   /**
-   * Acquires a lock on one name, or on several names in one step: all or none. Duplicate names are ignored. The call
+   * Acquires a lock on one name, or on several names in one step: all or none. Duplicate names are ignored. The lock
+   * excludes every other call, also those of this owner. The call
    * waits in the queue as long as `waitMs` and `signal` allow, and holds none of the names while it waits. With the
    * options `company` and `branch`, the lock applies only to that company or branch. An empty list of names locks
    * nothing, and succeeds without a request.
@@ -42,41 +40,7 @@ export class Owner {
    * @throws AbortedError, DeadlineError, SessionLostError
    */
   lock(names: string | readonly string[], options: LockOptions = {}): Promise<Lock> {
-    return this.#lock(names, options, options.reentrant === false ? 'alone' : 'reentrant')
-  }
-
-  #lock(names: string | readonly string[], options: LockOptions, form: LockForm): Promise<Lock> {
-    const all = listOfNames('lock.acquire', names).map((name) => scopedName(name, options))
-    if (all.length === 0)
-      return Promise.resolve(new Lock(this.#caller, { owner: this.name, names: [], token: 0, counts: [] }))
-    const list = all.length === 1 ? all : [...new Set(all)]
-    const mode = options.mode ?? 'exclusive'
-    const within = tokensAround(this.name)
-    const inside = namesAround(this.name, list)
-    const scoped = form === 'chain' || isScoped in options
-    // Tell the cluster's deadlock detection that `inside`, the list of locks that stay held while this request waits,
-    // may be incomplete. For example, the caller may be the worker of a job queue, and another task of this owner may
-    // hold a lock while it waits for the job.
-    const unsure = !(isOfOneTask in options)
-    const request = {
-      op: 'lock.acquire',
-      owner: this.name,
-      locks: list.map((name) => ({ name, mode })),
-      waitMs: options.waitMs ?? -1,
-      priority: options.priority ?? 0,
-      ...(form !== 'reentrant' && { ofTask: true }),
-      ...(within && { within }),
-      ...(scoped && { scoped }),
-      ...(inside && (scoped || inside.length > 0) && { inside, ...(unsure && { unsure }) }),
-    } as const
-    return inSession(this.#caller, request.op, options, (session, rest) => {
-      if (form === 'reentrant') return takeLock(session, request, rest, form)
-      // For deadlock detection, the request's field `within` lists the locks that the calling async task holds. An
-      // empty list states that the task holds none. It must not be sent if the owner has a non-reentrant lock from
-      // `lock()`, because the client cannot tell which task holds such a lock.
-      const mayHoldMore = holdingsOf(session).holdsPlainLock(this.name)
-      return takeLock(session, mayHoldMore ? request : { within: [], ...request }, rest, form)
-    })
+    return takeHandle({ caller: this.#caller, owner: this.name }, names, options)
   }
 
   /**
@@ -95,16 +59,16 @@ export class Owner {
 
   /**
    * Runs `work` while holding the lock, and always releases the lock afterwards. If `work` succeeds but the lock was
-   * lost meanwhile, the call fails with `notHolder` or SessionLostError: another owner may have held the lock at the same time.
+   * lost meanwhile, the call fails with `notHolder` or SessionLostError: another call may have held the lock at the same time.
+   *
+   * @throws TrancaError `lockInTransaction` inside `numbers.transaction`
    */
-  async withLock<T>(
+  withLock<T>(
     names: string | readonly string[],
     work: (lock: Lock) => T | Promise<T>,
-    options: LockOptions = {},
+    options: BlockOptions = {},
   ): Promise<T> {
-    const isReentrant = options.reentrant !== false
-    const scoped = { ...options, [isScoped]: true }
-    return whileHeld(await this.lock(names, scoped), (lock) => runWithin(lock, isReentrant, () => work(lock)))
+    return runBlock({ caller: this.#caller, owner: this.name }, names, work, options)
   }
 
   /**
@@ -123,18 +87,20 @@ export class Owner {
    */
   async chain(
     name: string,
-    options: SequenceTerms & Pick<LockOptions, 'waitMs' | 'signal'>,
+    options: SequenceTerms & Pick<LockOptions, 'waitMs' | 'signal' | 'within'>,
     work: (number: Reservation) => Promise<string>,
   ): Promise<Reservation> {
-    const { company = '', branch = '', waitMs, signal } = options
+    const { company = '', branch = '', waitMs, signal, within } = options
     const wait = { ...(waitMs !== undefined && { waitMs }), ...(signal !== undefined && { signal }) }
-    return whileHeld(
-      await this.#lock(`sequence ${name}`, { company, branch, ...wait }, 'chain'),
-      async (lock) => {
+    // The lock guards the chain in the cluster, and no rows, so it is also right inside a transaction.
+    const terms = { company, branch, within, guardsRows: false, ...wait }
+    return this.withLock(
+      `sequence ${name}`,
+      async () => {
         const number = await this.sequence(name, options).reserve()
         let hash: string
         try {
-          hash = await runWithin(lock, false, () => work(number))
+          hash = await work(number)
         } catch (error) {
           // The rollback is refused if the document was already sent. Ignore that refusal, because the caller must get
           // the error of `work`.
@@ -144,6 +110,7 @@ export class Owner {
         await number.link(hash)
         return number
       },
+      terms,
     )
   }
 
@@ -324,7 +291,6 @@ export class Owner {
   release(options: CallOptions = {}): Promise<number> {
     const request = { op: 'owner.release', owner: this.name } as const
     const holdings = holdingsOf(this.#caller)
-    holdings.lockQueue.cancel(this.name)
     return this.#caller.call(request, options, ({ released }) => {
       // Mark the owner's locks and other resources as released in the client. A `Session` has already done this, but
       // other implementations of `Caller` may not have.

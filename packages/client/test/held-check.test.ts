@@ -9,7 +9,7 @@ t.test('after a resume, a lock with more names than one request takes is checked
   const holdings = new Holdings({
     clock: systemClock,
     signal: new AbortController().signal,
-    queuedMax: 1,
+
     isGuaranteed: () => true,
     ask: async (held) => {
       sizes.push(held.length)
@@ -27,7 +27,7 @@ t.test('after a resume, a lock with more names than one request takes is checked
 
 t.test('of an owner’s licenses, only the one that the event names is lost', async (t) => {
   const { signal } = new AbortController()
-  const holdings = new Holdings({ clock: systemClock, signal, queuedMax: 1, isGuaranteed: () => true })
+  const holdings = new Holdings({ clock: systemClock, signal, isGuaranteed: () => true })
   const all = [1, 2].map((grant) => holdings.add({ kind: 'license', owner: 'ana', keys: [grant] }))
   const held = () => all.map(({ isHeld }) => isHeld)
   holdings.revoked({ owner: 'ana', reason: 'forced', grant: 2 })

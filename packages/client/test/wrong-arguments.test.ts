@@ -1,13 +1,13 @@
 import t from 'tap'
 import { RefusedError } from '../src/errors.ts'
-import { TaskLocker } from '../src/locks/task-locker.ts'
+import { runBlock } from '../src/locks/take-lock.ts'
 import { Owner } from '../src/owner.ts'
 
 t.test('a lock name that is no text is named in the error', async (t) => {
   const expected = { code: 'invalid', message: /names: 4711 given, expected a text or an array of texts$/ }
   const noCaller = {} as never
   await t.rejects(
-    new TaskLocker(noCaller).withLock(4711 as never, () => t.fail('the work ran'), {}),
+    runBlock({ caller: noCaller, owner: 'ana' }, 4711 as never, () => t.fail('the work ran'), {}),
     expected,
   )
   await t.rejects(async () => new Owner(noCaller, 'ana').lock(4711 as never), expected)

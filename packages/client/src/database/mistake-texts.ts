@@ -15,6 +15,14 @@ export const mistakeTexts = {
     code: 'nestedTransaction',
     text: 'transaction was called inside another transaction: use the draw of the outer one, or numbers.draw',
   },
+  lockInTransaction: {
+    code: 'lockInTransaction',
+    text: 'a lock inside a transaction would end before the COMMIT, so its next holder would not see these rows: take the lock outside the transaction, or lock in the database with {}',
+  },
+  lockLost: {
+    code: 'notHolder',
+    text: 'the lock {} is not held any more, so a transaction inside it must not commit: repeat the work with a new lock',
+  },
   transactionEnded: { code: 'invalid', text: '{}: its transaction has ended: expected a call inside `work`' },
   sharedConnection: {
     code: 'sharedConnection',

@@ -1,4 +1,6 @@
 import { TrancaError } from '../errors.ts'
+import { enclosing } from '../locks/enclosing.ts'
+import type { Lock } from '../locks/lock.ts'
 import { mistakeTexts } from './mistake-texts.ts'
 import { has } from './shape.ts'
 import { messageOf } from './sql.ts'
@@ -47,6 +49,15 @@ export function tableMissing(cause: unknown): TrancaError {
   const cure =
     'if a migration tool has dropped it, exclude it there, and restart the programs, which create it again'
   return new TrancaError('database', `${problem}: ${cure}`, { cause })
+}
+
+/** Throws if the work of one of these locks is still running, although another call may have got the lock. */
+export function throwIfLockLost(locks: readonly Lock[] = enclosing().locks): void {
+  const lost = locks.find(({ names, isOpen, isHeld }) => names.length > 0 && isOpen && !isHeld)
+  if (lost === undefined) return
+  const [name] = lost.names
+  const detail = { name, reason: lost.lossReason ?? 'unknown' }
+  throw mistake('lockLost', name, { detail, cause: lost.signal.reason })
 }
 
 export function nestedTransaction(): TrancaError {

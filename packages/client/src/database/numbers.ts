@@ -11,7 +11,7 @@ import { isSqlite } from './dialects.ts'
 import { type Block, drawMany, SKIPS_MAX, TTL_MS } from './draw-many.ts'
 import { isTableMissing, isWriteRefused } from './driver-errors.ts'
 import type { EmergencyDraws } from './emergency-draws.ts'
-import { mistake, mustBeSequence, tableMissing, transactionLost } from './mistakes.ts'
+import { mistake, mustBeSequence, tableMissing, throwIfLockLost, transactionLost } from './mistakes.ts'
 import { type DrawOptions, sequenceOf } from './named-sequence.ts'
 import { openTable } from './open-table.ts'
 import { OwnTransaction, type SettleOptions, verifyRow } from './own-transaction.ts'
@@ -373,6 +373,7 @@ export class Numbers<Handle = unknown> {
     fromCluster: (options: CallOptions) => Promise<DrawnNumbers>,
     drawing: () => Promise<unknown>,
   ): Promise<DrawnNumbers> {
+    throwIfLockLost()
     const [emergency, table, { handle, connection }] = [this.#emergency, this.#table, asked]
     if (emergency === undefined) return fromCluster(asked.options)
     let first: WrittenInEpoch | undefined
@@ -385,6 +386,7 @@ export class Numbers<Handle = unknown> {
     const verify = async (): Promise<void> => {
       if (first && (await verifyRow(table, connection, first.rows[0]!, first.id, first.epoch)) === 'lost')
         throw transactionLost()
+      throwIfLockLost()
     }
     const settle: DrawnNumber['settle'] = async ({ committed } = {}) => {
       emergency.ended(handle)

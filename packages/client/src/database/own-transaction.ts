@@ -1,8 +1,9 @@
+import { enclosing } from '../locks/enclosing.ts'
 import type { Reservation } from '../numbers/sequence.ts'
 import type { Caller } from '../session/caller.ts'
 import type { Block } from './draw-many.ts'
 import { isTableTooNew } from './driver-errors.ts'
-import { transactionFailed, transactionLost } from './mistakes.ts'
+import { throwIfLockLost, transactionFailed, transactionLost } from './mistakes.ts'
 import type { ReportedCommit } from './reported-commit.ts'
 import { keepInDoubt, rowOf, type Settlement } from './settle.ts'
 import type { SettleQueue } from './settle-queue.ts'
@@ -67,6 +68,8 @@ export function verifyRow(
  * and ends.
  */
 export class OwnTransaction {
+  /** The locks inside which the numbers were drawn. A framework may verify them in another async context. */
+  readonly #locks = enclosing().locks
   readonly #parts: Parts
   readonly #handle: object
   readonly #connection: Connection
@@ -107,6 +110,7 @@ export class OwnTransaction {
       }
       this.#verified.set(number, found)
     }
+    throwIfLockLost(this.#locks)
   }
 
   async settle(seen: SettleOptions): Promise<Settlement> {

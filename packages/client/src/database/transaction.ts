@@ -1,10 +1,13 @@
 import { TrancaError } from '../errors.ts'
+import { enclosing, runInside } from '../locks/enclosing.ts'
+import type { Lock } from '../locks/lock.ts'
 import { OTHER_TRANSACTION } from './dialects.ts'
 import type { Lease } from './drivers.ts'
 import { guarded } from './guarded-connection.ts'
 import {
   nestedTransaction,
   sharedConnection,
+  throwIfLockLost,
   transactionEnded,
   transactionFailed,
   transactionLost,
@@ -85,6 +88,11 @@ export class Transaction {
     this.connection = connection
   }
 
+  /** True while the application's transaction callback is running. */
+  get isOpen(): boolean {
+    return this.#isOpen
+  }
+
   /**
    * Returns true while the application's transaction callback is still running. After that, the call named `what` must
    * fail, and this method records the refusal so that no COMMIT is sent afterwards.
@@ -100,6 +108,7 @@ export class Transaction {
    */
   async step<T>(what: string, statements: () => Promise<T>): Promise<T> {
     if (!this.admits(what)) throw transactionEnded(what)
+    throwIfLockLost()
     this.#hasSteps = true
     const result = this.#last.then(statements)
     this.#last = result.catch(() => undefined)
@@ -145,18 +154,20 @@ export class Transaction {
    * that step's statements would commit by themselves.
    *
    * @param commits false if a framework sends the COMMIT instead of this method
+   * @param locks the locks inside which the transaction has begun. It does not commit if one of them is lost.
    */
-  async run<T>(work: () => Promise<T>, commits: boolean): Promise<T> {
+  async run<T>(work: () => Promise<T>, commits: boolean, locks: readonly Lock[] = []): Promise<T> {
     const { mark } = this.table.dialect
     let result: T
     try {
       if (mark !== '') await this.connection.run(mark)
-      result = await work()
+      result = await runInside({ locks, transaction: this }, work)
     } finally {
       this.#isOpen = false
       await this.#last
     }
     if (this.#lost !== undefined) throw this.#lost
+    throwIfLockLost(locks)
     const takesScript = commits && this.#firstRefusedCall === undefined && this.connection.takesScripts?.()
     if (takesScript && this.connection.controlCommands?.() === 1) {
       await this.#commitPlainly()
@@ -170,8 +181,9 @@ export class Transaction {
       // follow those statements have been detected by then.
       if (this.#hasSteps) await this.#verify()
       if (this.#firstRefusedCall !== undefined) throw workEndedEarly(this.#firstRefusedCall)
+      if (!commits && this.#pooled === undefined) this.#committed = await this.#keptRows()
+      throwIfLockLost(locks)
       if (commits) await this.connection.run('COMMIT')
-      else if (this.#pooled === undefined) this.#committed = await this.#keptRows()
     }
     return result
   }
@@ -283,6 +295,8 @@ interface Plan<T> extends TransactionParts {
   readonly query: Query | undefined
   /** The transaction options that are passed to the framework that begins the transaction. */
   readonly options: object
+  /** The enclosing locks, read before a pool's callback can change the async context. */
+  readonly locks: readonly Lock[]
   work(handle: unknown, transaction: Transaction): Promise<T>
 }
 
@@ -297,7 +311,7 @@ export async function inTransaction<T>(first: unknown, second: object, parts: Tr
   const query = typeof second === 'function' ? (first as Query) : undefined
   const work: Plan<T>['work'] = async (handle, transaction) =>
     typeof second === 'function' ? second(...toolsOf(transaction)) : first(handle, ...toolsOf(transaction))
-  const plan = { source, tableOf, toolsOf, query, options: second, work }
+  const plan = { source, tableOf, toolsOf, query, options: second, work, locks: enclosing().locks }
   const waits: Promise<unknown>[] = []
   try {
     if (query === undefined) {
@@ -348,7 +362,11 @@ async function transact<T>(
   const run = async (handle: unknown, connection: Connection): Promise<T> => {
     const begun = new Transaction(table, connection, lease.pooled)
     transaction = begun
-    const result = await begun.run(() => plan.work(handle, begun), lease.transaction === undefined)
+    const result = await begun.run(
+      () => plan.work(handle, begun),
+      lease.transaction === undefined,
+      plan.locks,
+    )
     hasWorked = true
     return result
   }

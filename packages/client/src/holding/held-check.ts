@@ -88,8 +88,10 @@ export class HeldCheck {
       return
     }
     const held = asked.map(([{ granted }, key]) => {
-      const { kind, owner } = granted
-      return typeof key === 'string' ? { kind, owner, name: key } : { kind, owner, id: key }
+      const { kind, owner, isOfCall, lockToken = 0 } = granted
+      return typeof key === 'string'
+        ? { kind, owner, name: key, id: isOfCall ? lockToken : 0 }
+        : { kind, owner, id: key }
     })
     this.#askInPages(held, asked).then(
       () => {

@@ -15,15 +15,8 @@ export interface Granted {
    * Returns true if, according to the cluster, the owner did not already hold the key at index `at` before this grant.
    */
   readonly isFirst?: (at: number) => boolean
-  /**
-   * True for a non-reentrant lock. Other lock calls of the same owner must wait for it, even if they are re-entrant.
-   */
-  readonly isAlone?: boolean
-  /**
-   * True for a non-reentrant lock that was taken with `lock()` instead of `withLock()`, so that the client cannot
-   * determine which async task holds it.
-   */
-  readonly isPlain?: boolean
+  /** True for a lock that one call holds. Its owner can have several such locks on one shared name, told apart by token. */
+  readonly isOfCall?: boolean
   readonly expiresInMs?: number | undefined
 }
 

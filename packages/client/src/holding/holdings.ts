@@ -1,5 +1,4 @@
-import { defaultLimits, delayMaxMs } from '../limits.ts'
-import { LockQueue } from '../locks/lock-queue.ts'
+import { delayMaxMs } from '../limits.ts'
 import type { AnyRequest, RequestOf, ResultOf } from '../operations.ts'
 import { type Clock, systemClock } from '../runtime/clock.ts'
 import { unrefClock } from '../runtime/unref.ts'
@@ -10,8 +9,6 @@ import { type HeldKind, lossError, notHeldCodes } from './loss.ts'
 export interface HoldingsOptions {
   readonly clock: Clock
   readonly signal: AbortSignal
-  /** The limit on lock calls in the client's local queue, where they wait for other tasks of the same owner. */
-  readonly queuedMax: number
   /** Returns true if the session is certain to be still alive in the cluster at this moment. */
   readonly isGuaranteed: () => boolean
   /** Asks the cluster which grants the session still holds. If this function is absent, no such check is made. */
@@ -40,7 +37,6 @@ type OfOwner = Map<string, Set<Holding>>
 export class Holdings {
   readonly clock: Clock
   readonly sessionSignal: AbortSignal
-  readonly lockQueue: LockQueue
   /**
    * True once the session may have requested a shared lock. Until then, all its locks are exclusive, and a release
    * request can omit the lock mode.
@@ -51,11 +47,6 @@ export class Holdings {
   /** All tracked grants, keyed first by owner, and then by the kind and key of the resource. */
   readonly #owners = new Map<string, OfOwner>()
   /**
-   * For each owner, the non-reentrant locks for which the client cannot determine the holding task: see
-   * {@link Granted.isPlain}.
-   */
-  readonly #plainLocks = new Map<string, Set<Holding>>()
-  /**
    * The owners that held resources at the time of the previous `owner.keep` request. With that request, a program lists
    * its owners that are still alive. An owner in this set loses its resources if the next request does not list it.
    */
@@ -64,16 +55,10 @@ export class Holdings {
   #lastResponseFirstSent: FirstSent | undefined
   #end: { readonly error: unknown } | undefined
 
-  constructor({ clock, signal, queuedMax, isGuaranteed, ask }: HoldingsOptions) {
+  constructor({ clock, signal, isGuaranteed, ask }: HoldingsOptions) {
     this.clock = clock
     this.sessionSignal = signal
     this.#isGuaranteed = isGuaranteed
-    this.lockQueue = new LockQueue(queuedMax, (owner, name) => {
-      // Look up only the owner's oldest grant of this lock name. If a non-reentrant grant exists, it is always the
-      // oldest.
-      const [oldest] = this.#of(owner, 'lock', name) ?? []
-      return oldest?.granted
-    })
     this.#check = ask && new HeldCheck(clock, ask, (holding, key) => this.#lose(holding, key, 'unknown'))
   }
 
@@ -108,15 +93,9 @@ export class Holdings {
       const slot = slotOf(kind, key)
       ofOwner.set(slot, (ofOwner.get(slot) ?? new Set<Holding>()).add(holding))
     }
-    if (granted.isPlain)
-      this.#plainLocks.set(owner, (this.#plainLocks.get(owner) ?? new Set<Holding>()).add(holding))
     if (expiresInMs !== undefined) this.#expireAt(holding, (sent?.atMs ?? this.clock.now()) + expiresInMs)
     if (sent !== undefined && sent.epoch !== this.#epoch) this.#check?.add(holding)
     return holding
-  }
-
-  holdsPlainLock(owner: string): boolean {
-    return this.#plainLocks.has(owner)
   }
 
   holdsCode(owner: string, code: string): boolean {
@@ -129,7 +108,6 @@ export class Holdings {
 
   remove(holding: Holding): void {
     for (const key of holding.granted.keys) this.#removeKey(holding, key)
-    if (holding.granted.isPlain) this.#removePlain(holding)
     this.#check?.remove(holding)
   }
 
@@ -175,9 +153,13 @@ export class Holdings {
    * Handles a `lock.release` that the program has sent as a raw request. If the owner's hold count for a name has
    * dropped to zero, the lock objects for that name are marked as lost.
    */
-  released({ owner, names }: RequestOf<'lock.release'>, { counts }: ResultOf<'lock.release'>): void {
+  released({ owner, names, token }: RequestOf<'lock.release'>, { counts }: ResultOf<'lock.release'>): void {
     for (const [at, name] of names.entries()) {
-      if (counts[at] === 0) this.#loseKey(owner, 'lock', name, 'ownerReleased')
+      if (counts[at] !== 0) continue
+      const all = [...(this.#of(owner, 'lock', name) ?? [])]
+      const ofCall = all.find(({ granted }) => granted.isOfCall && granted.lockToken === token)
+      for (const holding of ofCall ? [ofCall] : all.filter(({ granted }) => !granted.isOfCall))
+        this.#lose(holding, name, 'ownerReleased')
     }
   }
 
@@ -230,14 +212,13 @@ export class Holdings {
   }
 
   /**
-   * Marks all grants as lost with the given error, and fails the waiting lock calls. It is called when the session has
+   * Marks all grants as lost with the given error. It is called when the session has
    * ended, or is being closed.
    */
   end(error: unknown): void {
     if (this.#end !== undefined) return
     this.#end = { error }
     this.#check?.stop()
-    this.lockQueue.end(error)
     const all = this.#all()
     this.#owners.clear()
     for (const holding of all) this.#stopTimer(holding)
@@ -269,7 +250,6 @@ export class Holdings {
   }
 
   #loseOwner(owner: string, only?: HeldKind): void {
-    if (only === undefined) this.#plainLocks.delete(owner)
     for (const holding of this.#all(owner)) {
       const { kind, keys } = holding.granted
       if (only !== undefined && kind !== only) continue
@@ -291,7 +271,8 @@ export class Holdings {
     const some = this.#of(owner, kind, key)
     if (some === undefined) return
     for (const holding of [...some]) {
-      if ((holding.granted.lockToken ?? 0) < lockToken) this.#lose(holding, key, 'unknown')
+      const { isOfCall, lockToken: older = 0 } = holding.granted
+      if (!isOfCall && older < lockToken) this.#lose(holding, key, 'unknown')
     }
   }
 
@@ -301,15 +282,7 @@ export class Holdings {
    */
   #lose(holding: Holding, key: string | number, reason: string): void {
     this.#removeKey(holding, key)
-    const { kind, keys, isPlain } = holding.granted
-    if (isPlain && keys.length === 1) this.#removePlain(holding)
-    if (holding.isOpen) holding.lose(lossError(kind, key, reason))
-  }
-
-  #removePlain(holding: Holding): void {
-    const { owner } = holding.granted
-    const plain = this.#plainLocks.get(owner)
-    if (plain?.delete(holding) && plain.size === 0) this.#plainLocks.delete(owner)
+    if (holding.isOpen) holding.lose(lossError(holding.granted.kind, key, reason))
   }
 
   #removeKey(holding: Holding, key: string | number): void {
@@ -321,11 +294,6 @@ export class Holdings {
     if (ofOwner === undefined || !some?.delete(holding)) return
     if (some.size === 0) ofOwner.delete(slot)
     if (ofOwner.size === 0) this.#owners.delete(owner)
-    // Wake the calls that wait in the client's local queue when the owner's last grant of this lock ends, and also when
-    // a non-reentrant grant ends. Re-entrant calls wait only for the non-reentrant grant. Another grant of the same
-    // lock can outlast it, if a bundle (a request for several resources at once) took the lock meanwhile.
-    if (kind === 'lock' && (some.size === 0 || holding.granted.isAlone))
-      this.lockQueue.freed(owner, key as string)
   }
 
   #expireAt(holding: Holding, expiresMs: number): void {
@@ -363,7 +331,6 @@ export function holdingsOf(caller: {
   const holdings = new Holdings({
     clock: unrefClock(systemClock),
     signal,
-    queuedMax: defaultLimits.outstandingMax,
     isGuaranteed: () => !signal.aborted,
   })
   ofOtherCallers.set(caller, holdings)

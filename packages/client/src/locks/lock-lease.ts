@@ -32,10 +32,19 @@ const TRIES_MAX = 3
 
 type Step = 'lock.acquire' | 'lock.lease' | 'session.renew' | 'session.close'
 
+interface LeaseSession {
+  readonly session: number
+  readonly key: Uint8Array
+}
+
+function randomKey(random: Random): string {
+  return Buffer.from(random.bytes(limits.sessionKeySize)).toString('hex')
+}
+
 export interface LockLeaseOptions {
   /**
    * Any text that identifies the holder of the lease. `LockLease` objects with the same lock names and key are the same
-   * holder, even in different processes. Default: a new random key.
+   * holder, even in different processes. Default: each `acquire` is a new holder, with a random key.
    */
   readonly key?: string | undefined
 }
@@ -54,15 +63,13 @@ export interface AcquireLeaseOptions extends CallOptions {
  */
 export class LockLease {
   readonly names: readonly string[]
-  /**
-   * The key that identifies the holder of the lease. With this key and the same lock names, another process can renew
-   * or release the lease. If the cluster requires credentials, both processes must authenticate under the same name.
-   */
-  readonly key: string
   readonly #caller: Caller
   readonly #clock: Clock
   readonly #random: Random
-  readonly #sessionKey: Uint8Array
+  readonly #isKeyGiven: boolean
+  #key: string
+  /** True once an `acquire` has used `#key`. */
+  #isKeyUsed = false
   #token = 0
 
   /** @throws InvalidRequestError if the options or the key are invalid */
@@ -72,7 +79,7 @@ export class LockLease {
     options: LockLeaseOptions = {},
   ) {
     checkOptions('lock.lease', options, '{ key }')
-    const { key = Buffer.from(random.bytes(limits.sessionKeySize)).toString('hex') } = options
+    const { key = randomKey(random) } = options
     if (typeof key !== 'string' || key === '') {
       const detail = { field: 'key', value: key === '' ? 'an empty text' : typeof key, expected: 'a text' }
       throw new InvalidRequestError('lock.lease', `key: ${detail.value} given, expected a text`, { detail })
@@ -81,9 +88,17 @@ export class LockLease {
     this.#clock = clock
     this.#random = random
     this.names = [...new Set(listOfNames('lock.lease', names))]
-    this.key = key
-    const identity = [caller.namespace, key, ...[...this.names].sort()].join('\0')
-    this.#sessionKey = createHash('sha256').update(identity).digest().subarray(0, limits.sessionKeySize)
+    this.#key = key
+    this.#isKeyGiven = options.key !== undefined
+  }
+
+  /**
+   * The key that identifies the holder of the lease. With this key and the same lock names, another process can renew
+   * or release the lease. If the cluster requires credentials, both processes must authenticate under the same name.
+   * Without a given key, it changes with each later `acquire` that succeeds.
+   */
+  get key(): string {
+    return this.#key
   }
 
   /** The fencing token from the last `acquire` or `renew` on this object, or 0 before the first of these calls. */
@@ -93,7 +108,8 @@ export class LockLease {
 
   /**
    * Locks all names of the lease, or none. The lease lasts `durationMs` from the grant: at least 2 s, and at most 24 h.
-   * If the same key already holds the lease, the duration starts again. After an error other than a refusal, the lease
+   * If a given key already holds the lease, the duration starts again. Without a given key, the call is a new holder,
+   * which also waits for an earlier one of this object: prolong a lease with {@link renew}. After an error other than a refusal, the lease
    * may be held; call {@link release} to end it.
    *
    * @throws RefusedError `held`, `timeout`, `lockDelay`
@@ -106,6 +122,8 @@ export class LockLease {
     const locks = this.names.map((name) => ({ name, mode: 'exclusive' }) as const)
     const beganMs = this.#clock.now()
     const waitLeft = () => (waitMs > 0 ? Math.max(1, beganMs + waitMs - this.#clock.now()) : waitMs)
+    const key = this.#isKeyUsed && !this.#isKeyGiven ? randomKey(this.#random) : this.#key
+    this.#isKeyUsed = true
     for (let tries = 1; ; tries++) {
       const wanted = {
         op: 'lock.acquire',
@@ -115,9 +133,10 @@ export class LockLease {
       } as const
       const request = withNormalizedWait(wanted) as RequestOf<'lock.acquire'>
       checkEncodable(request)
-      const session = await this.#begin(optionsLeft())
+      const session = await this.#begin(optionsLeft(), key)
       try {
         await this.#awaitWithHeartbeat(session, this.#call(session, request, optionsLeft()))
+        this.#key = key
         // Send the request that sets the lease's duration without the caller's signal and deadline. An abort at this
         // point would report an error while the lease might be held for hours.
         this.#token = (await this.#call(session, lease, {})).token
@@ -192,18 +211,24 @@ export class LockLease {
   }
 
   /**
-   * Returns the id of the connectionless session that holds the lease's lock, and opens that session if it does not
+   * Returns the connectionless session that holds the lease's lock, and opens that session if it does not
    * exist.
    */
-  async #begin(options: CallOptions): Promise<number> {
+  async #begin(options: CallOptions, leaseKey = this.#key): Promise<LeaseSession> {
     const { namespace } = this.#caller
+    const identity = [namespace, leaseKey, ...this.names.toSorted()].join('\0')
+    const key = createHash('sha256').update(identity).digest().subarray(0, limits.sessionKeySize)
     const terms = { namespace, client: HOLDER, installation: 'production', ttlMs: limits.ttlMinMs } as const
-    return (await this.#caller.call({ op: 'session.begin', key: this.#sessionKey, ...terms }, options))
-      .session
+    const { session } = await this.#caller.call({ op: 'session.begin', key, ...terms }, options)
+    return { session, key }
   }
 
-  #call<N extends Step>(session: number, command: RequestOf<N>, options: CallOptions): Promise<ResultOf<N>> {
-    const to = { session, key: this.#sessionKey, request: this.#random.bytes(limits.sessionKeySize) }
+  #call<N extends Step>(
+    session: LeaseSession,
+    command: RequestOf<N>,
+    options: CallOptions,
+  ): Promise<ResultOf<N>> {
+    const to = { ...session, request: this.#random.bytes(limits.sessionKeySize) }
     const answer: Promise<unknown> = this.#caller.call(detachedCall(to, command as AnyRequest), options)
     return answer as Promise<ResultOf<N>>
   }
@@ -212,7 +237,7 @@ export class LockLease {
    * Waits for the response to a lock request, and meanwhile sends heartbeats for the lease's session. The request keeps
    * its place in the queue only while that session is alive.
    */
-  async #awaitWithHeartbeat(session: number, answer: Promise<unknown>): Promise<void> {
+  async #awaitWithHeartbeat(session: LeaseSession, answer: Promise<unknown>): Promise<void> {
     let isWaiting = true
     const next = (): void => {
       if (isWaiting) timer = this.#clock.setTimer(beat, HEARTBEAT_MS)

@@ -67,7 +67,6 @@ export class Session extends EventEmitter<SessionEvents> implements Caller {
     this.#holdings = new Holdings({
       clock: settings.clock,
       signal: this.#abort.signal,
-      queuedMax: settings.limits.outstandingMax,
       isGuaranteed: () => this.remainingMs > 0,
       ask: (held) => this.#sendInternal({ op: 'session.get', session: this.#binding.session, held }),
     })

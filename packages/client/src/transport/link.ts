@@ -21,6 +21,7 @@ import {
   writeRequest,
 } from '../operations.ts'
 import type { Clock } from '../runtime/clock.ts'
+import { refuseLockCalls } from './old-member.ts'
 import { isLoopback, type Transport, type Wire } from './transport.ts'
 
 /** The first two bytes of a TLS alert. */
@@ -207,9 +208,10 @@ export class Link {
    * Queues a request. All requests of the current turn of the event loop are written together.
    *
    * @returns the earliest time at which the bytes may be written
-   * @throws InvalidRequestError, in which case nothing is sent
+   * @throws InvalidRequestError or RefusedError `levelTooLow`, in which case nothing is sent
    */
   send(id: number, acks: readonly number[], request: AnyRequest): number {
+    if (this.#welcome?.features.includes('calls') === false) refuseLockCalls(request)
     if (this.#markDue !== undefined) this.showMark(this.#markDue)
     writeRequest(this.#writer, id, acks, request)
     return this.#scheduleWrite()

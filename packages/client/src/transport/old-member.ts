@@ -1,4 +1,5 @@
 import { RefusedError } from '../errors.ts'
+import { type AnyRequest, commandIn } from '../operations.ts'
 import type { Link } from './link.ts'
 
 /** Matches the versions before 0.6.0. Members of those ignore fields that this client relies on. */
@@ -13,4 +14,16 @@ export function refusalOfOldMember(link: Link | undefined, operation: string): R
   if (version === undefined || !TOO_OLD.test(version)) return undefined
   const hint = ': the member is older than 0.6.0: upgrade the members first'
   return new RefusedError(operation, 'levelTooLow', { address: link!.address, version }, hint)
+}
+
+/**
+ * Throws if a request has a lock that is a holder of its own, or that names enclosing locks. Call it for a member that has
+ * not announced the feature `calls`. That member would ignore these fields, and let a second call into the lock.
+ */
+export function refuseLockCalls(request: AnyRequest): void {
+  const command = commandIn(request)
+  const parts = command.op === 'bundle' && Array.isArray(command.parts) ? command.parts : [command]
+  const isCall = (part: { op: string; call?: unknown; proofs?: unknown; hints?: unknown }) =>
+    part?.op === 'lock.acquire' && (part.call ?? part.proofs ?? part.hints) !== undefined
+  if (parts.some(isCall)) throw new RefusedError(command.op, 'levelTooLow', { needs: 10, level: 9 })
 }

@@ -76,7 +76,10 @@ export async function runCommand(
   if (given !== undefined && namespace !== undefined) {
     throw badField('namespace', namespace, expect('noNamespace'))
   }
-  let command = asked
+  // Requests without an owner may come from different users of one session, so each is a holder of its own.
+  const isOwnerless =
+    route.op === 'lock.acquire' && given !== undefined && exchange.header('tranca-owner') === undefined
+  let command = isOwnerless ? { ...asked, ownerless: true } : asked
   if (emergency !== undefined) {
     const answer = await emergency.answer({ caller, session: given, request, command })
     if ('own' in answer) {
