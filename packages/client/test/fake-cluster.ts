@@ -113,7 +113,7 @@ export class FakeCluster {
    * The virtual IP address through which clients connect, if any. A node's greeting gives it as the leader's address.
    */
   virtualAddress: string | undefined
-  readonly features: string[] = []
+  readonly features: string[] = ['calls']
   /** The version that the members name in their greeting. */
   software = '0.6.0'
   pings = 0

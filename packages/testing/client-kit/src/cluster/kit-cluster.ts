@@ -418,7 +418,7 @@ export class KitCluster {
     const leader = isStranger ? undefined : this.#hint()
     return {
       version: 1,
-      features: ['watch', 'resume', ...(this.sendsMarks ? ['marks'] : [])],
+      features: ['watch', 'resume', 'calls', ...(this.sendsMarks ? ['marks'] : [])],
       cluster: isStranger ? 'another' : 'kit',
       node: node + 1,
       name: `k${node + 1}`,
