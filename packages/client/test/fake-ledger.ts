@@ -36,6 +36,7 @@ interface Held {
   readonly session: number
   readonly owner: string
   readonly token: number
+  readonly isOfCall?: boolean
   count: number
 }
 
@@ -165,7 +166,8 @@ export class FakeLedger {
         return ok({})
       case 'lock.acquire': {
         const names = operation.locks.map((lock) => lock.name)
-        const attempt = () => this.#maybeLock(session.id, operation.owner, names)
+        const attempt = () =>
+          this.#maybeLock(session.id, operation.owner, names, operation.call !== undefined)
         const granted = attempt()
         if (granted !== undefined) return granted
         if (operation.waitMs === 0) {
@@ -336,15 +338,21 @@ export class FakeLedger {
     this.#queue.push(waiter)
   }
 
-  #maybeLock(session: number, owner: string, names: readonly string[]): FakeResult | undefined {
+  #maybeLock(
+    session: number,
+    owner: string,
+    names: readonly string[],
+    isOfCall: boolean,
+  ): FakeResult | undefined {
     assert(this.sessions.has(session), 'a grant to a session that is gone')
-    const mine = (held: Held) => held.session === session && held.owner === owner
+    const mine = (held: Held) =>
+      !isOfCall && !held.isOfCall && held.session === session && held.owner === owner
     const held = names.map((name) => this.locks.get(name))
     if (held.some((one) => one !== undefined && !mine(one))) return undefined
     const token = ++this.#lastToken
     const counts = names.map((name) => {
       const before = this.locks.get(name)?.count ?? 0
-      this.locks.set(name, { session, owner, token, count: before + 1 })
+      this.locks.set(name, { session, owner, token, isOfCall, count: before + 1 })
       this.event('lock.granted', name, session, owner)
       return before + 1
     })

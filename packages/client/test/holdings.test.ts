@@ -11,7 +11,7 @@ import { World } from './world.ts'
 function table(ask?: (held: Parameters<AskHeld>[0]) => Promise<object>) {
   const world = new World()
   const { signal } = new AbortController()
-  const options = { clock: world, signal, queuedMax: 10, isGuaranteed: () => true }
+  const options = { clock: world, signal, isGuaranteed: () => true }
   const holdings = new Holdings(ask === undefined ? options : { ...options, ask: ask as AskHeld })
   const license = (owner: string, grant: number) => holdings.add({ kind: 'license', owner, keys: [grant] })
   return { world, holdings, license }
@@ -155,61 +155,53 @@ for (const other of ['wallNow', 'bootNow'] as const) {
   })
 }
 
-t.test('a task that waits for its own owner ends like one that waits in the cluster', async (t) => {
-  const { world, cluster, reach } = fakeCluster()
+t.test('a call that waits for a lock of its own owner ends like any other wait', async (t) => {
+  const { world, reach } = fakeCluster()
   const session = await world.until(connect({ ...reach, namespace: 'test' }))
   const user = session.owner('u')
-  const alone = (options: object = {}) =>
-    user.lock('a', { reentrant: false, ...options }).catch((error: { code: string }) => error.code)
+  const again = (options: object = {}) =>
+    user.lock('a', options).catch((error: { code: string }) => error.code)
   const first = await world.until(user.lock('a'))
   const leaving = new AbortController()
-  const waits = [alone({ signal: leaving.signal }), alone({ deadlineMs: 10 }), alone({ waitMs: 20 })]
-  const [next, canceled] = [alone(), alone()]
+  const waits = [again({ signal: leaving.signal }), again({ deadlineMs: 10 }), again({ waitMs: 0 })]
+  const [next, canceled] = [again(), again()]
   leaving.abort()
-  t.strictSame(await world.until(Promise.all(waits)), ['aborted', 'deadline', 'timeout'])
+  t.strictSame(await world.until(Promise.all(waits)), ['aborted', 'deadline', 'held'])
   await world.until(first.release())
   t.match(await world.until(next), { counts: [1], token: first.token + 1 })
   await world.until(user.release())
   t.equal(await canceled, 'canceled')
-
-  await world.until(session.request({ op: 'lock.acquire', owner: 'u', locks: [{ name: 'a' }] }))
-  t.equal(await world.until(alone()), 'held', 'nothing would tell of the release of a plain request')
-  await world.pass(10)
-  t.equal(cluster.ledger.locks.get('a')?.count, 1)
   await world.until(user.lock('a'))
-  const last = alone()
+  const last = again()
   await world.until(session.close())
   t.equal(await last, 'closed')
 })
 
-t.test(
-  'an ordinary call waits for a lock that is held alone, but not for one that waits for it',
-  async (t) => {
-    const { world, reach } = fakeCluster()
-    const session = await world.until(connect({ ...reach, namespace: 'test' }))
-    const user = session.owner('u')
-    const outer = await world.until(user.lock('a'))
-    const waiting = user.lock('a', { reentrant: false })
-    const inner = await world.until(user.lock('a'))
-    await world.until(Promise.all([inner.release(), outer.release()]))
-    const alone = await world.until(waiting)
-    t.equal(await world.until(user.tryLock('a')), undefined)
-    const ordinary = Promise.all([user.lock('a'), user.lock('a')])
-    await world.pass(100)
-    await world.until(alone.release())
-    t.match(await world.until(ordinary), [{ token: alone.token + 1, counts: [1] }, { counts: [2] }])
-    t.equal(
-      getMaxListeners(session.signal),
-      Number.POSITIVE_INFINITY,
-      'any number of listeners may wait for the end of a session',
-    )
-  },
-)
+t.test('an owner gets its lock again only if both calls are re-entrant', async (t) => {
+  const { world, reach } = fakeCluster()
+  const session = await world.until(connect({ ...reach, namespace: 'test' }))
+  const user = session.owner('u')
+  const reentrant = { reentrant: true }
+  const outer = await world.until(user.lock('a', reentrant))
+  t.equal(await world.until(user.tryLock('a')), undefined)
+  const inner = await world.until(user.lock('a', reentrant))
+  t.strictSame([inner.counts, outer.isHeld], [[2], true])
+  await world.until(Promise.all([inner.release(), outer.release()]))
+  await world.until(user.lock('a'))
+  t.equal(await world.until(user.tryLock('a', reentrant)), undefined)
+  t.equal(
+    getMaxListeners(session.signal),
+    Number.POSITIVE_INFINITY,
+    'any number of listeners may wait for the end of a session',
+  )
+})
 
 t.test('a release by a plain request reaches the objects of that lock', async (t) => {
   const { world, reach } = fakeCluster()
   const session = await world.until(connect({ ...reach, namespace: 'test' }))
-  const lock = await world.until(session.owner('u').lock('a'))
+  const ofOwner = await world.until(session.owner('u').lock('a', { reentrant: true }))
+  const ofCall = await world.until(session.owner('u').lock('b'))
   await world.until(session.request({ op: 'lock.release', owner: 'u', names: ['a'] }))
-  t.strictSame([lock.isHeld, lock.lossReason], [false, 'ownerReleased'])
+  await world.until(session.request({ op: 'lock.release', owner: 'u', names: ['b'], token: ofCall.token }))
+  for (const lock of [ofOwner, ofCall]) t.strictSame([lock.isHeld, lock.lossReason], [false, 'ownerReleased'])
 })

@@ -79,3 +79,25 @@ await t.test('an admin sends the leader nothing, and works after the upgrade', a
   await t.resolves(read())
   await admin.close()
 })
+
+await t.test(
+  'a member that would let a second call into a lock is asked for no lock, also after a failover',
+  async (t) => {
+    const { world, cluster, options, requests, restartAs } = clusterOf('0.7.0')
+    const session = await world.until(connect(options))
+    const owner = session.owner('u')
+    const tooOld = { code: 'levelTooLow', message: /upgrade all members before the libraries/ }
+    cluster.fate = () => 'lose'
+    const resent = t.rejects(owner.lock('a'), tooOld)
+    await world.pass(1)
+    cluster.fate = () => 'pass'
+    cluster.features.length = 0
+    restartAs('0.6.0')
+    await world.until(resent)
+    const before = requests().length
+    await t.rejects(world.until(owner.withLock('a', () => t.fail('it runs'))), tooOld)
+    await t.rejects(world.until(owner.bundle([{ op: 'lock.acquire', locks: [{ name: 'a' }] }])), tooOld)
+    t.strictSame([requests().length, cluster.ledger.locks.size], [before, 0])
+    t.equal(await world.until(owner.reserveCode('000123')), true, 'other calls work')
+  },
+)

@@ -208,7 +208,10 @@ async function acquire(
   const mode = options.shared ? 'shared' : 'exclusive'
   const session = await context.connect({ ttlMs, marginMs, lockDelayMs, signal })
   try {
-    const lock = await session.owner(owner).lock(names, { mode, waitMs, signal })
+    // A re-entrant lock without hints is also granted at feature level 9, so this works while members are being upgraded.
+    const lock = await session
+      .owner(owner)
+      .lock(names, { mode, waitMs, signal, reentrant: true, within: null })
     const locks = names.map((name) => ({ name, mode }) as const)
     const keeper =
       atLeastMs === undefined ? undefined : await queueKeeper(context, { owner, locks }, atLeastMs)

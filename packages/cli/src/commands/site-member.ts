@@ -142,9 +142,11 @@ async function runAlone(
 ): Promise<void> {
   const session = await connect({ ...network, addresses, client, namespace: 'site', signal })
   try {
+    // A re-entrant lock without hints is also granted at feature level 9, so this works while members are being upgraded.
+    const options = { signal, reentrant: true, within: null }
     await session
       .owner('agent')
-      .withLock('site agent', (lock) => task(AbortSignal.any([signal, lock.signal])), { signal })
+      .withLock('site agent', (lock) => task(AbortSignal.any([signal, lock.signal])), options)
   } finally {
     await session.close()
   }

@@ -103,6 +103,98 @@ for (const [engine, server] of [
     )
   })
 
+  await t.test(`${engine}: a lock inside a transaction is refused, unless it guards no rows`, async (t) => {
+    const erp = await openErp(t, server)
+    const ana = erp.session.owner('ana')
+    const inside = (work: () => Promise<unknown>) => erp.numbers.transaction(work)
+    const refusal = {
+      code: 'lockInTransaction',
+      message: /outside the transaction.*draw\.lock.*guardsRows: false/,
+    }
+    await t.rejects(
+      inside(() => ana.withLock('order', () => t.fail('it runs'))),
+      refusal,
+    )
+    t.equal(await inside(() => ana.withLock('file', () => 'ran', { guardsRows: false })), 'ran')
+    t.equal(
+      await ana.withLock('order', (within) => inside(() => ana.withLock('order', () => 'ran', { within }))),
+      'ran',
+    )
+    await inside(async () => (await ana.lock('handle')).release())
+    const { promise: committed, resolve } = Promise.withResolvers<void>()
+    let job: Promise<string> | undefined
+    await inside(async () => {
+      job = committed.then(() => ana.withLock('order', () => 'ran'))
+    })
+    resolve()
+    t.equal(await job, 'ran', 'a job that outlives the transaction')
+  })
+
+  await t.test(
+    `${engine}: a transaction inside a lost lock rolls back, and one after the lock's end commits`,
+    async (t) => {
+      const erp = await openErp(t, server)
+      const ana = erp.session.owner('ana')
+      const lost = { code: 'notHolder', message: /must not commit/, detail: { name: 'order' } }
+      const beforeDraw = () => ana.release().then(erp.post)
+      const beforeCommit = () =>
+        erp.numbers.transaction(async (connection, draw) => {
+          await connection.query(insert((await draw(erp.sequence)).text))
+          await ana.release()
+        })
+      const beforeVerify = async () => {
+        const connection = await erp.take()
+        await connection.query('BEGIN')
+        const number = await erp.numbers.draw(connection, erp.sequence)
+        await ana.release()
+        await number.verify().finally(async () => {
+          await connection.query('ROLLBACK')
+          await number.settle({ committed: false })
+          connection.release()
+        })
+      }
+      for (const work of [beforeDraw, beforeCommit, beforeVerify])
+        await t.rejects(ana.withLock<unknown>('order', work), lost)
+      t.strictSame(await erp.invoices(), [])
+      const { promise: released, resolve } = Promise.withResolvers<void>()
+      const { job } = await ana.withLock('order', () => ({ job: released.then(erp.post) }))
+      resolve()
+      t.strictSame([await job, await erp.invoices()], ['000001', ['000001']])
+    },
+  )
+
+  await t.test(
+    `${engine}: a request that comes through a driver's callback does not enter another's lock`,
+    async (t) => {
+      const erp = await openErp(t, server, 1)
+      const tranca = new Connector({ addresses: cluster.addresses, namespace: erp.database })
+      erp.ends.push(() => tranca.close())
+      const fresh = erp.poolOf(erp.database)
+      const pool = ('pool' in fresh ? fresh.pool : fresh) as unknown as {
+        query(sql: string, done: () => void): void
+      }
+      const select = () => new Promise<void>((done) => pool.query('SELECT 1', () => done()))
+      const steps: string[] = []
+      let second: Promise<unknown> | undefined
+      const { promise: opened, resolve } = Promise.withResolvers<void>()
+      // The pool opens its only connection inside the first lock, and runs later callbacks in that context.
+      const first = tranca.withLock('order', async () => {
+        await select()
+        resolve()
+        await until('the second request', () => second !== undefined)
+        await select()
+        steps.push('first')
+      })
+      await opened
+      pool.query('SELECT 1', () => {
+        second = tranca.withLock('order', () => steps.push('second'))
+      })
+      await first
+      await second
+      t.strictSame(steps, ['first', 'second'])
+    },
+  )
+
   await t.test(`${engine}: a long transaction gets no verdict, and delays no other number`, async (t) => {
     const erp = await openErp(t, server, 2)
     const long = erp.numbers.transaction(async (_, draw) => {

@@ -93,7 +93,49 @@ async function callsBeside(size: number): Promise<Map<string, number>> {
 }
 
 const [few, many] = [await callsBeside(SIZES[0]!), await callsBeside(SIZES[1]!)]
+
+/** The calls for queueing `size` requests for one name, each inside a lock that somebody waits for. */
+function callsOfQueue(size: number, field: 'proofs' | 'hints', isOneOuter: boolean): Promise<number> {
+  const world = new World()
+  const [erp, other] = [world.open('erp-1'), world.open('erp-2')]
+  const ask = (client: typeof erp, name: string, more = {}) =>
+    client.do({
+      op: 'lock.acquire',
+      owner: 'u',
+      locks: [{ name, mode: 'exclusive' }],
+      waitMs: -1,
+      priority: 0,
+      call: 'block',
+      hints: [],
+      ...more,
+    })
+  const tokens = Array.from({ length: isOneOuter ? 1 : size }, (_, at) => {
+    const { token } = granted(ask(erp, `order/${at}`))
+    ask(other, `order/${at}`)
+    return token
+  })
+  return callsOf(() => {
+    for (let at = 0; at < size; at++) ask(erp, 'stock', { [field]: [tokens[at % tokens.length]] })
+  })
+}
+
+const queues: [string, number, number][] = []
+for (const field of ['proofs', 'hints'] as const) {
+  for (const isOneOuter of [true, false]) {
+    const name = `${field}, ${isOneOuter ? 'one outer lock' : 'an outer lock each'}`
+    queues.push([
+      name,
+      await callsOfQueue(SIZES[0]!, field, isOneOuter),
+      await callsOfQueue(SIZES[1]!, field, isOneOuter),
+    ])
+  }
+}
 await inspector.post('Profiler.stopPreciseCoverage')
+
+t.test('ten times the nested requests in a queue cost at most 15 times the work', async (t) => {
+  for (const [name, short, long] of queues)
+    t.ok(short > 0 && long <= 15 * short, `${name}: ${short} and ${long} calls`)
+})
 
 t.test('ten times the rows do not make twice the work', async (t) => {
   for (const [name, calls] of few)

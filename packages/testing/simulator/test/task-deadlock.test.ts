@@ -4,16 +4,15 @@ import { Outage } from './scene/outage.ts'
 
 type Hold = (owner: Owner, name: string, work: () => Promise<unknown>) => Promise<unknown>
 
-const alone = { reentrant: false }
-const withLock: Hold = (owner, name, work) => owner.withLock(name, work, alone)
+const withLock: Hold = (owner, name, work) => owner.withLock(name, work)
 const plainLock: Hold = async (owner, name, work) => {
-  const lock = await owner.lock(name, alone)
+  const lock = await owner.lock(name)
   return work().finally(() => lock.release())
 }
 
 for (const [title, hold, holdMs, isNested, expected] of [
   ['a cycle of plain locks ends', plainLock, 500, true, ['deadlock', 'done']],
-  ['tasks with one plain lock each wait crosswise', plainLock, 9_000, false, ['done', 'done']],
+  ['tasks with one plain lock each wait crosswise', plainLock, 5_000, false, ['done', 'done']],
   ['tasks with one withLock each wait for any time', withLock, 60_000, false, ['done', 'done']],
 ] as const) {
   await t.test(title, async (t) => {
@@ -47,9 +46,9 @@ for (const [title, hold] of [
     await scene.awaits('a session', tranca.session())
     const owner = tranca.owner('maria')
     const order: string[] = []
-    const take = async (who: string, afterMs: number, names: string[]) => {
+    const take = async (who: string, afterMs: number, names: string[], within?: null) => {
       await scene.pause(host, afterMs)
-      await owner.withLock(names, () => order.push(who), alone)
+      await owner.withLock(names, () => order.push(who), { within })
     }
     const holder = hold(owner, 'A', () => take('holder', 1_000, ['B']))
     await scene.awaits(
@@ -60,10 +59,16 @@ for (const [title, hold] of [
 
     order.length = 0
     const slow = hold(owner, 'A', () => scene.pause(host, 3_000))
-    await scene.awaits('all', Promise.all([slow, take('list', 500, ['A', 'B']), take('later', 1_000, ['B'])]))
-    t.strictSame(order, ['list', 'later'], 'another task does not')
+    await scene.awaits(
+      'all',
+      Promise.all([slow, take('list', 500, ['A', 'B']), take('later', 1_000, ['B'], null)]),
+    )
+    t.strictSame(order, ['list', 'later'], 'a call within nothing does not')
 
     const itself = hold(owner, 'A', () => owner.lock(['A', 'B'], { waitMs: 500 })).catch(String)
-    t.match(await scene.awaits('the time-out', itself), /timeout.*the same owner holds/)
+    t.match(
+      await scene.awaits('the time-out', itself),
+      /timeout.*may be the caller itself.*within: lock.*within: null/,
+    )
   })
 }

@@ -1,8 +1,8 @@
-import { Connector, type Owner, type TrancaError } from '@tranca/client'
+import { AsyncLocalStorage } from 'node:async_hooks'
+import { Connector, type Owner, type TaskLock, type TrancaError } from '@tranca/client'
 import t, { type Test } from 'tap'
 import { NAMESPACE, Outage, TTL_MS } from './scene/outage.ts'
 
-const alone = { reentrant: false }
 const nothing = () => undefined
 const codeOf = (call: Promise<unknown>) =>
   call.then(
@@ -43,18 +43,19 @@ await t.test('ten double clicks of one user make ten invoices', async (t) => {
   t.strictSame(await scene.awaits('the list', holders()), [])
 })
 
-await t.test('nested calls get in again, and parallel ones exclude each other on new names', async (t) => {
+await t.test('calls within a lock get its names again, and exclude each other on new names', async (t) => {
   const { tranca, after, scene, holders } = await start(t)
   const scope = { company: '01', branch: '02' }
   const steps: string[] = []
-  const child = () =>
-    tranca.withLock(['A@01/02', 'B'], () => {
-      steps.push('in')
-      return after(10, () => steps.push('out'))
-    })
-  const work = async ({ token }: { token: number }) => {
-    t.equal(await tranca.withLock('A', (lock) => lock.token, scope), token)
-    await Promise.all([child(), child()])
+  const step = () => {
+    steps.push('in')
+    return after(10, () => steps.push('out'))
+  }
+  const work = async (within: TaskLock) => {
+    t.equal(await tranca.withLock('A', (lock) => lock.token, { ...scope, within }), within.token)
+    await Promise.all([1, 2].map(() => tranca.withLock(['A@01/02', 'B'], step, { within })))
+    const deeper = (inner: TaskLock) => tranca.owner('bia').lock('A@01/02', { within: inner, waitMs: 0 })
+    await (await tranca.withLock('B', deeper, { within })).release()
     await tranca.owner('ana').release()
     return holders()
   }
@@ -64,15 +65,15 @@ await t.test('nested calls get in again, and parallel ones exclude each other on
 })
 
 await t.test(
-  'a task that outlives the work waits, and a nested call keeps the lock to its end',
+  'a lock that has ended proves nothing, and a call within it keeps it to its own end',
   async (t) => {
     const { tranca, after, codes, scene } = await start(t)
     const steps: string[] = []
     const started: Promise<unknown>[] = []
-    const work = () => {
+    const work = (within: TaskLock) => {
       started.push(
-        tranca.withLock('A', () => after(500, () => steps.push('nested'))),
-        after(100, () => tranca.withLock('A', () => steps.push('late'))),
+        tranca.withLock('A', () => after(500, () => steps.push('nested')), { within }),
+        after(100, () => tranca.withLock('A', () => steps.push('late'), { within })),
       )
     }
     await scene.awaits('the work', tranca.withLock('A', work))
@@ -81,6 +82,86 @@ await t.test(
     t.strictSame(steps, ['outer', 'nested', 'late'])
   },
 )
+
+await t.test("a call in another request's context waits for that request's lock", async (t) => {
+  const { tranca, after, codes } = await start(t)
+  let total = 0
+  const add = async () => {
+    const seen = total
+    await after(20, nothing)
+    total = seen + 1
+  }
+  const { promise: leaked, resolve } = Promise.withResolvers<ReturnType<typeof AsyncLocalStorage.snapshot>>()
+  const first = tranca.withLock('A', () => {
+    resolve(AsyncLocalStorage.snapshot())
+    return add()
+  })
+  const others = [1, 2, 3].map(() => leaked.then((inContext) => inContext(() => tranca.withLock('A', add))))
+  t.strictSame([await codes(first, ...others), total], [['ok', 'ok', 'ok', 'ok'], 4])
+})
+
+await t.test(
+  'a name that is repeated without its lock gets deadlock after 5 s, and the error has the cures',
+  async (t) => {
+    const { tranca, after, codes, scene } = await start(t)
+    let isLate = false
+    const late = after(4_900, () => (isLate = true))
+    const repeated = tranca.withLock('A', () => tranca.withLock('A', () => t.fail('it runs')))
+    const error = await scene.awaits(
+      'the refusal',
+      repeated.catch((error) => error),
+    )
+    t.match(
+      [error, isLate],
+      [
+        { code: 'deadlock', detail: { hinted: true }, message: /only assumed.*within: lock.*within: null/ },
+        true,
+      ],
+    )
+    let job: Promise<unknown> = late
+    const slow = tranca.withLock('A', () => {
+      job = tranca.withLock('A', nothing, { within: null })
+      return after(30_000, nothing)
+    })
+    t.strictSame([await codes(slow), await codes(job)], [['ok'], ['ok']], 'a job within nothing only waits')
+  },
+)
+
+await t.test('a lock of another connector is no proof', async (t) => {
+  const { tranca, scene, codes } = await start(t)
+  const other = new Connector(scene.optionsOf(scene.world.addHost('shop')))
+  const nested = (within: unknown) =>
+    other.withLock('A', () => t.fail('it runs'), { within: within as TaskLock })
+  t.strictSame(await codes(tranca.withLock('A', nested), nested({ token: 1 })), ['invalid', 'invalid'])
+  t.strictSame(await codes(other.withLock('A', nothing, { waitMs: 0 })), ['ok'], 'the lock was released')
+})
+
+await t.test('a writer is not passed by later readers that are inside locks of their own', async (t) => {
+  const { tranca, after, codes } = await start(t)
+  const served: string[] = []
+  const read = (at: number) =>
+    tranca.withLock('period', () => served.push(`${at}`) && after(5_000, nothing), { mode: 'shared' })
+  const readers = [0, 1, 2, 3, 4, 5, 6, 7].map((at) =>
+    after(1_000 * at, () => tranca.withLock(`order/${at}`, () => read(at))),
+  )
+  await codes(
+    ...readers,
+    after(1_500, () => tranca.withLock('period', () => served.push('writer'))),
+  )
+  t.strictSame(served, ['0', '1', 'writer', '2', '3', '4', '5', '6', '7'])
+})
+
+await t.test('a lease without a key is a new holder at each acquire', async (t) => {
+  const { tranca, scene } = await start(t)
+  const [lease, keyed] = [tranca.lockLease('nightly'), tranca.lockLease('weekly', { key: 'job' })]
+  const { key } = lease
+  const twice = (one: typeof lease) => Promise.all([one.tryAcquire(60_000), one.tryAcquire(60_000)])
+  t.strictSame(await scene.awaits('both', twice(lease)), [true, false])
+  t.strictSame(await scene.awaits('both', twice(keyed)), [true, true])
+  t.strictSame([lease.key, await scene.awaits('the release', lease.release())], [key, true])
+  t.equal(await scene.awaits('the next run', lease.tryAcquire(60_000)), true)
+  t.strictSame([lease.key === key, await scene.awaits('the release', lease.release())], [false, true])
+})
 
 await t.test('a true deadlock, an upgrade and a wrong user are refused', async (t) => {
   const { tranca, after, codes } = await start(t)
@@ -94,7 +175,9 @@ await t.test('a true deadlock, an upgrade and a wrong user are refused', async (
     ]
     t.strictSame(await codes(...crosswise), ['ok', 'deadlock'])
   }
-  const upgrade = tranca.withLock('X', () => tranca.withLock('X', nothing), { mode: 'shared' })
+  const upgrade = tranca.withLock('X', (within) => tranca.withLock('X', nothing, { within }), {
+    mode: 'shared',
+  })
   t.strictSame(await codes(upgrade), ['upgrade'])
   const refusal = await tranca.withLock('X', nothing, { user: 'x'.repeat(201) }).catch((error) => error)
   t.match(refusal, { code: 'invalid', detail: { field: 'user' } })
@@ -106,7 +189,11 @@ await t.test('an outage ends the lock, and emergency mode grants only an empty l
   const held = tranca.withLock('A', async (lock) => {
     scene.stop()
     await after(5 * TTL_MS, nothing)
-    inner = [lock.isHeld, lock.signal.aborted, await codeOf(tranca.withLock('A', () => t.fail('it runs')))]
+    inner = [
+      lock.isHeld,
+      lock.signal.aborted,
+      await codeOf(tranca.withLock('A', () => t.fail('it runs'), { within: lock })),
+    ]
   })
   t.strictSame(await codes(held), ['sessionLost'])
   t.strictSame(inner, [false, true, 'sessionLost'])
@@ -120,69 +207,72 @@ await t.test('an outage ends the lock, and emergency mode grants only an empty l
 })
 
 await t.test(
-  'tasks with one lock each wait crosswise: for 9 s as owners, for any time otherwise',
+  'tasks with one withLock each wait crosswise for any time, also if they share owners',
   async (t) => {
     const { tranca, after, codes } = await start(t)
-    const [one, two] = [tranca.owner('one'), tranca.owner('two')]
-    for (const [first, second, holdMs, options] of [
-      [one, two, 9_000, {}],
-      [one, two, 30_000, alone],
-      [tranca, tranca, 30_000, {}],
+    for (const [first, second] of [
+      [tranca.owner('one'), tranca.owner('two')],
+      [tranca, tranca],
     ] as const) {
       const ends = await codes(
-        first.withLock('X', () => after(holdMs, nothing), options),
-        second.withLock('Y', () => after(holdMs, nothing), options),
-        after(700, () => first.withLock('Y', nothing, options)),
-        after(700, () => second.withLock('X', nothing, options)),
+        first.withLock('X', () => after(30_000, nothing)),
+        second.withLock('Y', () => after(30_000, nothing)),
+        after(700, () => first.withLock('Y', nothing)),
+        after(700, () => second.withLock('X', nothing)),
       )
       t.strictSame(ends, ['ok', 'ok', 'ok', 'ok'])
     }
   },
 )
 
-// In these tests, Ana holds lock A while she waits for a background job, which makes one of the calls in `workerCalls`
-// in her name. The job was started outside her `withLock`, as in a job queue, so the client cannot see that she waits
-// for it.
+// In these tests, Ana holds lock A while she waits for a background job, which makes one of the calls in `workerCalls`.
+// The job was started outside her `withLock`, as in a job queue, so only `within` shows that she waits for it.
 const sequenceLock = 'sequence ft@01/'
-const workerCalls: Record<string, (owner: Owner) => Promise<unknown>> = {
-  withLock: (owner) => owner.withLock(sequenceLock, nothing),
-  'withLock with a time limit': (owner) => owner.withLock(sequenceLock, nothing, { waitMs: 3_000 }),
-  'withLock that is not re-entrant': (owner) => owner.withLock(sequenceLock, nothing, alone),
-  chain: (owner) => owner.chain('ft', { company: '01' }, async () => 'hash'),
-  lock: (owner) => owner.lock(sequenceLock),
-  'lock inside another withLock': (owner) => owner.withLock('queue', () => owner.lock(sequenceLock)),
+const workerCalls: Record<string, (owner: Owner, within: TaskLock) => Promise<unknown>> = {
+  withLock: (owner, within) => owner.withLock(sequenceLock, nothing, { within }),
+  chain: (owner, within) => owner.chain('ft', { company: '01', within }, async () => 'hash'),
+  lock: (owner, within) => owner.lock(sequenceLock, { within }),
+  'lock inside another withLock': (owner, within) =>
+    owner.withLock('queue', (within) => owner.lock(sequenceLock, { within }), { within }),
 }
 for (const [title, call] of Object.entries(workerCalls)) {
   await t.test(`a cycle through a worker's ${title} is refused`, async (t) => {
     const { tranca, after, codes } = await start(t)
     const [ana, bia] = [(await tranca.session()).owner('ana'), tranca.owner('bia')]
-    const job = after(1_000, () => call(ana))
+    let outer: TaskLock
+    const job = after(1_000, () => call(ana, outer))
     const ends = await codes(
-      ana.withLock('A', () => job),
-      bia.withLock(sequenceLock, () => after(500, () => bia.withLock('A', nothing))),
+      ana.withLock('A', (lock) => {
+        outer = lock
+        return job
+      }),
+      bia.withLock(sequenceLock, (within) => after(500, () => bia.withLock('A', nothing, { within }))),
     )
     t.strictSame(ends, ['deadlock', 'ok'])
   })
 }
 
-await t.test('a cycle through the worker of an owner that knows emergencies is refused', async (t) => {
-  const { scene, after, codes } = await start(t)
-  const session = scene.program(scene.world.addHost('till'))
-  const [ana, bia] = [session.owner('ana'), session.owner('bia')]
-  const job = after(1_000, () => ana.withLock('B', nothing))
-  const ends = await codes(
-    ana.withLock('A', () => job),
-    bia.withLock('B', () => after(500, () => bia.withLock('A', nothing))),
-  )
-  t.strictSame(ends, ['deadlock', 'ok'])
-})
+await t.test(
+  "a cycle through an owner's handle and its worker is refused, also where emergencies are known",
+  async (t) => {
+    const { scene, after, codes } = await start(t)
+    const session = scene.program(scene.world.addHost('till'))
+    const [ana, bia] = [session.owner('ana'), session.owner('bia')]
+    const job = after(1_000, () => ana.withLock('B', nothing))
+    const ends = await codes(
+      ana.lock('A').then((lock) => job.finally(() => lock.release())),
+      bia.withLock('B', () => after(500, () => bia.withLock('A', nothing))),
+    )
+    t.strictSame(ends, ['deadlock', 'ok'])
+  },
+)
 
-await t.test("a worker passes a list that waits for its owner's lock without delay", async (t) => {
+await t.test("a worker passes a list that waits for its owner's handle without delay", async (t) => {
   const { tranca, after, codes } = await start(t)
   const [ana, bia, caio] = [tranca.owner('ana'), tranca.owner('bia'), tranca.owner('caio')]
   const job = after(500, () => ana.withLock('B', nothing, { deadlineMs: 2_000 }))
   const ends = await codes(
-    ana.withLock('A', () => job),
+    ana.lock('A').then((lock) => job.finally(() => lock.release())),
     caio.withLock('B', () => after(1_000, nothing)),
     after(200, () => bia.withLock(['A', 'B'], nothing)),
   )
@@ -193,9 +283,9 @@ await t.test('a task that holds a lock is not kept by a request of its owner tha
   const { tranca, after, codes } = await start(t)
   const [ana, bia] = [tranca.owner('ana'), tranca.owner('bia')]
   const ends = await codes(
-    ana.withLock('A', () => after(1_500, () => ana.withLock('B', nothing, alone)), alone),
-    after(600, () => bia.withLock(['A', 'B'], nothing, alone)),
-    after(900, () => ana.withLock('B', nothing, alone)),
+    ana.withLock('A', () => after(1_500, () => ana.withLock('B', nothing))),
+    after(600, () => bia.withLock(['A', 'B'], nothing)),
+    after(900, () => ana.withLock('B', nothing)),
   )
   t.strictSame(ends, ['ok', 'ok', 'ok'])
 })
@@ -209,58 +299,52 @@ await t.test('a task that nests the locks of two owners passes a list that waits
   t.strictSame(ends, ['ok', 'ok'])
 })
 
-await t.test(
-  'a list keeps its place among busy nested calls, in the cluster and in the client',
-  async (t) => {
-    const { tranca, after, codes } = await start(t)
-    const ana = tranca.owner('ana')
-    for (const withLock of [
-      (names: string[], work: () => unknown) => tranca.withLock(names, work),
-      (names: string[], work: () => unknown) => ana.withLock(names, work, alone),
-    ]) {
-      const served: string[] = []
-      const busy = [0, 1, 2, 3, 4].map((at) =>
-        after(100 * at, () => withLock(['X'], () => after(2_500, nothing))),
-      )
-      const list = after(600, () => withLock(['X', 'Y'], () => served.push('list')))
-      const nested = [0, 1, 2].map((at) =>
-        after(1_000 + 3_000 * at, () =>
-          withLock([`A${at}`], () => withLock(['Y'], () => served.push(`nested ${at}`))),
-        ),
-      )
-      t.strictSame(new Set(await codes(...busy, list, ...nested)), new Set(['ok']))
-      t.strictSame(served, ['list', 'nested 0', 'nested 1', 'nested 2'])
-    }
-  },
-)
-
-await t.test(
-  'a re-entrant call goes on when only a bundle outlives the block that it waited for',
-  async (t) => {
-    const { tranca, after, codes } = await start(t)
-    const ana = tranca.owner('ana')
-    const keepsBundle = async () => {
-      await ana.bundle([{ op: 'lock.acquire', locks: [{ name: 'A' }] }])
-      await after(1_000, nothing)
-    }
-    const ends = await codes(
-      ana.withLock('A', keepsBundle, alone),
-      after(500, () => ana.lock('A', { waitMs: 5_000 })),
-    )
-    t.strictSame(ends, ['ok', 'ok'])
-  },
-)
-
-await t.test('a re-entrant call that waits in the client goes on when its owner gets the lock', async (t) => {
+await t.test('a list keeps its place among busy nested calls', async (t) => {
   const { tranca, after, codes } = await start(t)
   const ana = tranca.owner('ana')
-  const ends = await codes(
-    tranca.owner('bia').withLock('A', () => after(1_000, nothing)),
-    after(100, () => ana.withLock('A', () => after(5_000, nothing))),
-    after(200, () => ana.withLock('A', nothing, alone)),
-    after(300, () => ana.withLock('A', nothing, { waitMs: 3_000 })),
+  for (const withLock of [
+    (names: string[], work: () => unknown) => tranca.withLock(names, work),
+    (names: string[], work: () => unknown) => ana.withLock(names, work),
+  ]) {
+    const served: string[] = []
+    const busy = [0, 1, 2, 3, 4].map((at) =>
+      after(100 * at, () => withLock(['X'], () => after(2_500, nothing))),
+    )
+    const list = after(600, () => withLock(['X', 'Y'], () => served.push('list')))
+    const nested = [0, 1, 2].map((at) =>
+      after(1_000 + 3_000 * at, () =>
+        withLock([`A${at}`], () => withLock(['Y'], () => served.push(`nested ${at}`))),
+      ),
+    )
+    t.strictSame(new Set(await codes(...busy, list, ...nested)), new Set(['ok']))
+    t.strictSame(served, ['list', 'nested 0', 'nested 1', 'nested 2'])
+  }
+})
+
+await t.test(
+  "a bundle's lock excludes the other calls of its owner, unless both are re-entrant",
+  async (t) => {
+    const { tranca, codes } = await start(t)
+    const ana = tranca.owner('ana')
+    const bundle = (name: string, reentrant = false) =>
+      ana.bundle([{ op: 'lock.acquire', locks: [{ name }], reentrant }])
+    t.strictSame(
+      await codes(bundle('A'), bundle('A'), bundle('A', true), bundle('B', true), bundle('B', true)),
+      ['ok', 'held', 'held', 'ok', 'ok'],
+    )
+  },
+)
+
+await t.test('shared locks of one owner are released one by one', async (t) => {
+  const { tranca, scene, holders } = await start(t)
+  const ana = tranca.owner('ana')
+  const [first, second] = await scene.awaits(
+    'both',
+    Promise.all([1, 2].map(() => ana.lock('A', { mode: 'shared' }))),
   )
-  t.strictSame(ends, ['ok', 'ok', 'ok', 'ok'])
+  t.strictSame([first!.isHeld, second!.isHeld], [true, true])
+  await scene.awaits('the release', first!.release())
+  t.strictSame([second!.isHeld, await scene.awaits('the list', holders())], [true, ['A: ana']])
 })
 
 await t.test('permits that cross the release of their owner do not give back later permits', async (t) => {

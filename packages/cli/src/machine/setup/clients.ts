@@ -35,7 +35,8 @@ export async function addClients(
   return connected.withSession(async (session) => {
     // All members may run this code at once, and the lock lets only one of them issue the certificates. Closing the
     // session frees the lock.
-    await session.owner(connected.owner).lock(LOCK, { waitMs: LOCK_WAIT_MS })
+    // A re-entrant lock without hints is also granted at feature level 9, so this works while members are being upgraded.
+    await session.owner(connected.owner).lock(LOCK, { waitMs: LOCK_WAIT_MS, reentrant: true, within: null })
     const missing = missingIn(await connected.withAdmin(knownClients))
     for (const client of missing) {
       const kept = certificateFiles(memberFiles(folder).certs).client(client.name)

@@ -1,6 +1,8 @@
 // Fields that depend on each other or on the state, which no schema says. They replace those that were made from the schema.
+
 import { counterKey } from '@tranca/protocol'
 import type { Random } from '@tranca/tool'
+import type { LockRow } from '../../src/lock/tables.ts'
 import type { Session } from './clients.ts'
 import type { Member } from './member.ts'
 import type { Fields } from './requests.ts'
@@ -67,9 +69,19 @@ const completions: Readonly<Record<string, Completion>> = {
     generation,
     term: member.ledger.term,
   }),
-  'lock.acquire': ({ within }, { session, random }) => ({
-    within: within && [Math.max(1, session.lastId - random.below(3))],
-  }),
+  'lock.acquire': ({ within, proofs, hints }, { session, random, member }) => {
+    const heldTokens = () =>
+      [...member.stored]
+        .filter(([key]) => key.startsWith('l/'))
+        .flatMap(([, row]) => (JSON.parse(row) as LockRow).holds)
+        .flatMap(([holder, , , token]) => (holder === session.id ? [token] : []))
+        .slice(-3)
+    return {
+      within: within && [Math.max(1, session.lastId - random.below(3))],
+      proofs: proofs && heldTokens(),
+      hints: hints && heldTokens(),
+    }
+  },
   'holding.forceRelease': (_, { random }) => (random.chance(0.5) ? { kind: 'lock', session: undefined } : {}),
   bundle: ({ parts }, situation) => ({
     parts: (parts as Fields[]).map((part) => completed(part.op as string, part, situation)),

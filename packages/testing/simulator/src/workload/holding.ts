@@ -68,8 +68,8 @@ export const manyLocks: Action = {
 export const reenter: Action = {
   name: 'lock twice',
   async perform(context) {
-    const first = await context.owner.lock('SD1', { waitMs: waitMs(context) })
-    const second = await context.owner.lock('SD1', { waitMs: 0 })
+    const first = await context.owner.lock('SD1', { waitMs: waitMs(context), reentrant: true })
+    const second = await context.owner.lock('SD1', { waitMs: 0, reentrant: true })
     await context.pause(context.random.exponential(20))
     await second.release()
     await first.release()
