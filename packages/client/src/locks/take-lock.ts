@@ -1,6 +1,7 @@
 import { limits } from '@tranca/protocol'
 import { mistake } from '../database/mistakes.ts'
 import { AbortedError, InvalidRequestError } from '../errors.ts'
+import { holdingsOf } from '../holding/holdings.ts'
 import { whileHeld } from '../holding/while-held.ts'
 import { checkCallOptions } from '../session/call-options.ts'
 import { type Caller, inSession } from '../session/caller.ts'
@@ -67,6 +68,7 @@ async function take(
       if (within !== undefined && !proven.every((lock) => lock.isOfSession(session)))
         throw wrongWithin('a lock of another session', 'a lock of the same connector or session')
       if (fresh.length === 0) return new Lock(session, { owner, names: [], token: 0, counts: [] }, nesting)
+      if (mode === 'shared') holdingsOf(session).hasShared = true
       const proofs = tokensOf(proven, session)
       const hints = tokensOf(
         around.flatMap((lock) => lock.usedLocks()),

@@ -97,18 +97,9 @@ const [few, many] = [await callsBeside(SIZES[0]!), await callsBeside(SIZES[1]!)]
 /** The calls for queueing `size` requests for one name, each inside a lock that somebody waits for. */
 function callsOfQueue(size: number, field: 'proofs' | 'hints', isOneOuter: boolean): Promise<number> {
   const world = new World()
-  const [erp, other] = [world.open('erp-1'), world.open('erp-2')]
-  const ask = (client: typeof erp, name: string, more = {}) =>
-    client.do({
-      op: 'lock.acquire',
-      owner: 'u',
-      locks: [{ name, mode: 'exclusive' }],
-      waitMs: -1,
-      priority: 0,
-      call: 'block',
-      hints: [],
-      ...more,
-    })
+  const [erp, other] = [tenant(world, 'erp'), tenant(world, 'erp')]
+  const request = { op: 'lock.acquire', owner: 'u', waitMs: -1, priority: 0, call: 'block', hints: [] }
+  const ask = (send: typeof erp, name: string, more = {}) => send({ ...request, locks: [{ name, mode: 'exclusive' }], ...more })
   const tokens = Array.from({ length: isOneOuter ? 1 : size }, (_, at) => {
     const { token } = granted(ask(erp, `order/${at}`))
     ask(other, `order/${at}`)

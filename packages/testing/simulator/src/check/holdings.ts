@@ -11,6 +11,8 @@ export class Holdings implements Checker {
   readonly #complain: Complain
   /** Holders by kind, namespace and name, as the events tell it. */
   readonly #held = new Map<string, Set<string>>()
+  /** For each lock and holder, the tokens of its grants. Several calls of one owner can share a lock. */
+  readonly #tokens = new Map<string, number[]>()
 
   constructor(complain: Complain) {
     this.#complain = complain
@@ -29,10 +31,25 @@ export class Holdings implements Checker {
       const holder = `${session} ${owner}`
       if (thing === 'code') this.#code(`entry ${index}: code ${name}`, what, holders, holder)
       else touched.set(key, one.event)
+      const hasMore = thing === 'lock' && this.#count(`${key} ${holder}`, what, one.event, ledger) > 0
       if (what === 'granted' || what === 'reserved') holders.add(holder)
-      else if (what === 'released') holders.delete(holder)
+      else if (what === 'released' && !hasMore) holders.delete(holder)
     }
     for (const [key, event] of touched) this.#compare(index, key, event, ledger)
+  }
+
+  /** Follows one event of a lock, and returns how many other grants of that lock the event's owner has afterwards. */
+  #count(key: string, what: string | undefined, { namespace, name, owner, token = 0 }: LedgerEvent, ledger: Step['ledger']): number {
+    let others = (this.#tokens.get(key) ?? []).filter((each) => each !== token)
+    if (what === 'released' && others.length > 0) {
+      // A re-entrant lock is released under its latest token, so keep only the grants that still exist.
+      const got = ledger.query({ op: 'lock.get', namespace, name, owner })
+      const { holders } = got.ok ? (got.value as ResultOf<'lock.get'>) : { holders: [] }
+      others = others.filter((each) => holders.some((hold) => (hold.firstToken ?? hold.token) === each))
+    }
+    if (what === 'released' && others.length === 0) this.#tokens.delete(key)
+    else if (what !== 'downgraded') this.#tokens.set(key, what === 'granted' ? [...others, token] : others)
+    return others.length
   }
 
   /** It has one holder, or none. */
