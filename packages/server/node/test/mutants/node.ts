@@ -88,7 +88,7 @@ export const mutants: readonly Mutant[] = [
     id: 'ledgers-compared-by-count',
     bug: 'ledgers are compared every so many entries alone, however long that takes',
     file: `${src}/replica/checkpointer.ts`,
-    find: ' ||\n      roundOf(ledger) !== this.#round',
+    find: ' || roundOf(ledger) !== this.#round',
     replace: '',
     catchers: ['table:node/checkpointer'],
   },

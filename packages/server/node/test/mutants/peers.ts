@@ -113,7 +113,7 @@ export const mutants: readonly Mutant[] = [
     id: 'snapshot-believed-unchecked',
     bug: 'a snapshot is handed to the core before it is read back',
     file: `${src}/peers/snapshot-transfer.ts`,
-    find: 'options.restore(drain(await incoming.verify()))',
+    find: 'options.restore(await incoming.verify())',
     replace: 'options.restore([])',
     catchers: ['table:node/hostile-peers'],
   },
