@@ -174,7 +174,7 @@ t.test('a call that waits for a lock of its own owner ends like any other wait',
   await world.until(user.lock('a'))
   const last = again()
   await world.until(session.close())
-  t.strictSame(await last, 'closed')
+  t.equal(await last, 'canceled')
 })
 
 t.test('an owner gets its lock again only if both calls are re-entrant', async (t) => {

@@ -116,10 +116,7 @@ t.test(
     pass(4_000)
     outer.release()
     pass(60_000)
-    t.strictSame(
-      [next.state(), job.state()],
-      ['ok', 'waits']
-    )
+    t.strictSame([next.state(), job.state()], ['ok', 'waits'])
   },
 )
 

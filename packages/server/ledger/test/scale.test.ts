@@ -99,7 +99,8 @@ function callsOfQueue(size: number, field: 'proofs' | 'hints', isOneOuter: boole
   const world = new World()
   const [erp, other] = [tenant(world, 'erp'), tenant(world, 'erp')]
   const request = { op: 'lock.acquire', owner: 'u', waitMs: -1, priority: 0, call: 'block', hints: [] }
-  const ask = (send: typeof erp, name: string, more = {}) => send({ ...request, locks: [{ name, mode: 'exclusive' }], ...more })
+  const ask = (send: typeof erp, name: string, more = {}) =>
+    send({ ...request, locks: [{ name, mode: 'exclusive' }], ...more })
   const tokens = Array.from({ length: isOneOuter ? 1 : size }, (_, at) => {
     const { token } = granted(ask(erp, `order/${at}`))
     ask(other, `order/${at}`)

@@ -39,7 +39,12 @@ export class Holdings implements Checker {
   }
 
   /** Follows one event of a lock, and returns how many other grants of that lock the event's owner has afterwards. */
-  #count(key: string, what: string | undefined, { namespace, name, owner, token = 0 }: LedgerEvent, ledger: Step['ledger']): number {
+  #count(
+    key: string,
+    what: string | undefined,
+    { namespace, name, owner, token = 0 }: LedgerEvent,
+    ledger: Step['ledger'],
+  ): number {
     let others = (this.#tokens.get(key) ?? []).filter((each) => each !== token)
     if (what === 'released' && others.length > 0) {
       // A re-entrant lock is released under its latest token, so keep only the grants that still exist.
