@@ -31,6 +31,8 @@ export class Call {
   readonly excuses = new Set<string>()
   /** The round of its first downgrade. */
   downgraded = Number.POSITIVE_INFINITY
+  /** The enclosing blocks that the client names as proofs, because they run in the same task. */
+  proofs: readonly Call[] = []
   token = 0
   /** Of a number. */
   value = ''
@@ -61,8 +63,8 @@ export class Call {
     return this.state === 'granted' && this.excuses.size === 0
   }
 
-  /** A lock with `reentrant: false`. */
-  get isOfTask(): boolean {
+  /** A lock that this call holds itself. Everything else is held by the owner. */
+  get isOwnHolder(): boolean {
     return this.want.kind === 'lock' && !this.want.reentrant
   }
 
@@ -73,6 +75,10 @@ export class Call {
   /** It asked for an exclusive lock, and no downgrade has begun. */
   get isExclusive(): boolean {
     return this.asksExclusive && this.downgraded === Number.POSITIVE_INFINITY
+  }
+
+  hasHolderOf(other: Call): boolean {
+    return this.owner === other.owner && !this.isOwnHolder && !other.isOwnHolder
   }
 
   /** The keys that both want. */

@@ -1,8 +1,7 @@
 import type { Call } from './call.ts'
+import { hintedCycleMs, roundingMs } from './program.ts'
 
 // This file judges deadlocks by the rules in the section "Deadlocks" of docs/lock-rules.md.
-
-const overdueMs = 10_000
 
 /**
  * Whether the waits of these calls can have formed a cycle through `refused`. A cycle passes at least one holder, and no place in the
@@ -25,21 +24,28 @@ export function mayBeInCycle(refused: Call, calls: readonly Call[], nowMs: numbe
   return closure([...beforeHolder].flatMap(heldUp), (call) => [...behind(call), ...heldUp(call)]).has(refused)
 }
 
-/** Whether the cluster promises to refuse one of these calls, if they all wait for each other's blocks. */
-export function isDetectable(waiting: readonly Call[], held: readonly Call[]): boolean {
+/**
+ * Whether the cluster promises to refuse one of these calls, if they all wait for each other's blocks.
+ *
+ * @param followsHints the program may last until a cycle that rests on a hint is refused
+ */
+export function isDetectable(
+  waiting: readonly Call[],
+  held: readonly Call[],
+  followsHints: boolean,
+): boolean {
   const waitsForOwnTask = (call: Call) =>
     held.some(({ owner, want }) => owner === call.owner && want.kind === 'permits')
   const isHidden = (call: Call) =>
     call.want.kind === 'license' || (call.want.kind === 'permits' && waitsForOwnTask(call))
-  return ![...waiting, ...held].some((call) => call.isOfTask) && !waiting.some(isHidden)
+  const needsHints = [...waiting, ...held].some((call) => call.isOwnHolder)
+  return (followsHints || !needsHints) && !waiting.some(isHidden)
 }
 
 function mayBlock(holder: Call, call: Call): boolean {
   if (holder.common(call).length === 0) return false
   if (call.want.kind !== 'lock') return true
-  return holder.owner === call.owner
-    ? holder.isOfTask || call.isOfTask
-    : holder.asksExclusive || call.asksExclusive
+  return !holder.hasHolderOf(call) && (holder.asksExclusive || call.asksExclusive)
 }
 
 /** The answer to a call that still asks may be on its way. */
@@ -50,8 +56,10 @@ function mayHaveHeld(call: Call): boolean {
 /** Whether the cluster may count `holder` as unable to release while `wait` waits. */
 function isStuck(holder: Call, wait: Call, nowMs: number): boolean {
   if (holder === wait || holder.owner !== wait.owner) return false
-  if (!holder.isOfTask || holder.task === wait.task) return true
-  return !holder.isBlock && wait.waitMs < 0 && nowMs - wait.beganMs >= overdueMs
+  if (holder.want.kind !== 'lock' || holder.hasHolderOf(wait) || wait.proofs.includes(holder)) return true
+  const isHint =
+    !(holder.isOwnHolder && holder.isBlock) || holder.task === wait.task || wait.want.kind !== 'lock'
+  return isHint && nowMs - wait.beganMs >= hintedCycleMs - roundingMs
 }
 
 function closure(first: readonly Call[], next: (call: Call) => readonly Call[]): Set<Call> {

@@ -1,6 +1,7 @@
 import * as fc from 'fast-check'
 import {
   type Action,
+  hintedCycleMs,
   owners,
   type Program,
   permitsTotal,
@@ -48,10 +49,10 @@ function lock(more: { reentrant?: boolean[]; lines?: number[] }): fc.Arbitrary<W
 }
 
 const anyLock = lock({ reentrant: [true, false] })
-const taskLock = oneOf('A', 'B').map(
+const callLock = oneOf('A', 'B').map(
   (one): Want => ({ kind: 'lock', names: [one], mode: 'exclusive', lines: 0, reentrant: false }),
 )
-const taskList = oneOf<Want>({
+const callList = oneOf<Want>({
   kind: 'lock',
   names: ['A', 'B', 'C'],
   mode: 'exclusive',
@@ -86,11 +87,19 @@ interface Theme {
 
 const downgrade = fc.record({ op: oneOf('downgrade'), pick }, plain)
 const next = fc.record({ op: oneOf('next'), owner }, plain)
-/** The longer one passes the time after which the cluster suspects a deadlock of tasks. */
-const pause = fc.record({ op: oneOf('pause'), ms: oneOf(50, 11_000) }, plain)
+/** The longer one outlasts a cycle that rests on a hint. */
+const pause = fc.record({ op: oneOf('pause'), ms: oneOf(50, hintedCycleMs + 1_000) }, plain)
 
 const themes: readonly Theme[] = [
-  { weight: 8, want: lock({}), more: [[3, downgrade]] },
+  { weight: 6, want: lock({}), more: [[3, downgrade]] },
+  {
+    weight: 5,
+    want: lock({ reentrant: [false] }),
+    more: [
+      [3, downgrade],
+      [1, pause],
+    ],
+  },
   {
     weight: 8,
     want: anyLock,
@@ -99,16 +108,16 @@ const themes: readonly Theme[] = [
       [1, pause],
     ],
   },
-  { weight: 3, want: taskLock, more: [[4, pause]], waitsMs: [-1] },
+  { weight: 3, want: callLock, more: [[4, pause]], waitsMs: [-1] },
   {
-    weight: 6,
+    weight: 3,
     want: weighted([
       [4, mixedLock],
-      [1, taskList],
+      [1, callList],
     ]),
     waitsMs: [-1],
     taker: oneOf('maria'),
-    opening: [mixedLock, taskList],
+    opening: [mixedLock, callList],
   },
   {
     weight: 1,

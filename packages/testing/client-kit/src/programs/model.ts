@@ -1,6 +1,6 @@
 import { type Call, permitsOf, unitsOf } from './call.ts'
 import { isDetectable, mayBeInCycle } from './deadlock.ts'
-import { permitsTotal, unitsTotal } from './program.ts'
+import { permitsTotal, roundingMs, unitsTotal } from './program.ts'
 import { fact, type View } from './view.ts'
 
 /** The codes with which a handle says that it was lost before its release. `notReserved`: another has confirmed its number since. */
@@ -12,9 +12,6 @@ interface Disturbance {
   readonly codes: readonly string[]
 }
 
-/** A clock of the cluster and one of the kit may round differently. */
-const roundingMs = 2
-
 /**
  * Checks the results of a generated program against docs/lock-rules.md, docs/number-rules.md and docs/cluster-rules.md.
  * It does not predict results. Each check returns a complaint if the rules cannot explain a result, or else undefined.
@@ -25,6 +22,12 @@ export class Model {
   #disturbances: Disturbance[] = []
   readonly #confirmed = new Map<string, Call>()
   readonly #issued = new Set<string>()
+  readonly #followsHints: boolean
+
+  /** @param followsHints the program may last until a cycle that rests on a hint is refused */
+  constructor(followsHints: boolean) {
+    this.#followsHints = followsHints
+  }
 
   get asking(): Call[] {
     return this.calls.filter(({ state }) => state === 'asking')
@@ -63,7 +66,8 @@ export class Model {
   }
 
   failed(call: Call, code: string, nowMs: number): string | undefined {
-    const isExplained = call.excuses.has(code) || this.#explains(call, code, nowMs)
+    const isExplained =
+      call.excuses.has(code) || isErrorOfProof(call, code) || this.#explains(call, code, nowMs)
     Object.assign(call, { state: 'failed', answered: this.round })
     return isExplained ? undefined : `nothing explains the error ${code} of ${call.name}`
   }
@@ -88,7 +92,7 @@ export class Model {
    * @param isStuck no task can go on unless a call ends
    */
   rest(view: View, held: readonly Call[], nowMs: number, isStuck: boolean): string | undefined {
-    const waiting = this.#rightlyWaiting(view, held, nowMs)
+    const waiting = this.#rightlyWaiting(held, nowMs)
     const idle = this.asking.find((call) => !waiting.has(call))
     const complaint =
       this.#judgeHandles(held) ??
@@ -96,8 +100,7 @@ export class Model {
       judgeModes(view, held) ??
       this.#judgeLeftovers(view) ??
       (idle && `${idle.name} waits without a reason`) ??
-      judgePlaces([...waiting], held) ??
-      (isStuck && waiting.size > 0 && isDetectable([...waiting], held)
+      (isStuck && waiting.size > 0 && isDetectable([...waiting], held, this.#followsHints)
         ? 'a deadlock is not refused'
         : undefined)
     if (complaint !== undefined) return complaint
@@ -119,7 +122,7 @@ export class Model {
   }
 
   #judgeToken(call: Call): string | undefined {
-    const own = this.#rivals(call).filter(({ owner }) => owner === call.owner)
+    const own = this.#rivals(call).filter((other) => other.hasHolderOf(call))
     if ([...call.keys].some((name) => !own.some(({ keys }) => keys.has(name)))) {
       const later = this.calls.find(
         (other) => other.want.kind === 'lock' && other.answered < call.began && other.token >= call.token,
@@ -127,7 +130,7 @@ export class Model {
       return later && `the token of ${call.name} is not larger than that of ${later.name}`
     }
     const [first, ...others] = this.calls.filter(
-      (other) => other !== call && other.owner === call.owner && other.common(call).length > 0,
+      (other) => other !== call && other.hasHolderOf(call) && other.common(call).length > 0,
     )
     const isAgain =
       first?.isCertain &&
@@ -161,7 +164,7 @@ export class Model {
         return waitMs !== 0 && mayBeInCycle(call, this.calls, nowMs)
       case 'upgrade':
         return this.#upgrades(call).some((name) =>
-          this.#rivals(call).some((other) => other.owner !== call.owner && other.keys.has(name)),
+          this.#rivals(call).some((other) => !other.hasHolderOf(call) && other.keys.has(name)),
         )
       default:
         // An upgrade never waits, also not for the other names of its list.
@@ -175,7 +178,7 @@ export class Model {
 
   /** The names that the call may have found shared by its own owner. */
   #upgrades(call: Call): string[] {
-    const own = call.asksExclusive ? this.#rivals(call).filter(({ owner }) => owner === call.owner) : []
+    const own = call.asksExclusive ? this.#rivals(call).filter((other) => other.hasHolderOf(call)) : []
     return own.flatMap((other) => (other.isExclusive ? [] : other.common(call)))
   }
 
@@ -187,18 +190,12 @@ export class Model {
     const mayQueue = (other: Call) => other.waitMs !== 0 && (other.answered >= call.began || other.isCanceled)
     switch (want.kind) {
       case 'lock': {
-        const isOwn = (name: string) =>
-          before.some(
-            (other) =>
-              other.owner === owner && other.keys.has(name) && (other.isExclusive || !call.asksExclusive),
-          )
+        const isOwn = (name: string) => before.some((other) => givesAgain(other, call, name))
         const bars = (other: Call) =>
           mayQueue(other) ||
-          (other.owner !== owner &&
+          (!other.hasHolderOf(call) &&
             (call.asksExclusive || (other.asksExclusive && other.downgraded >= call.began)))
-        return rivals.some(
-          (other) => sharesTasks(other, call) || (bars(other) && !other.common(call).every(isOwn)),
-        )
+        return rivals.some((other) => bars(other) && !other.common(call).every(isOwn))
       }
       case 'code':
         return rivals.some((other) => other.owner !== owner)
@@ -239,24 +236,23 @@ export class Model {
   }
 
   /** The calls that wait for a holder, and those that stand behind them in a queue. */
-  #rightlyWaiting(view: View, held: readonly Call[], nowMs: number): Set<Call> {
+  #rightlyWaiting(held: readonly Call[], nowMs: number): Set<Call> {
     const mayWait = this.asking.filter(
       ({ waitMs, beganMs, isCanceled }) => !isCanceled && (waitMs < 0 || nowMs < beganMs + waitMs),
     )
     const needs = (call: Call, name: string) =>
-      !(call.asksExclusive ? view.exclusive : view.facts).has(fact.lock(call.owner, name))
+      call.want.kind !== 'lock' || !held.some((other) => givesAgain(other, call, name))
     const waitsForHolder = (call: Call): boolean => {
       const { want } = call
       if (want.kind === 'permits')
         return want.count <= permitsTotal && permitsOf([...held, call]) > permitsTotal
       if (want.kind === 'license') return unitsOf([...held, call]) > unitsTotal && needsUnits(call, held)
-      const bars = (other: Call) =>
-        other.owner === call.owner ? sharesTasks(other, call) : call.asksExclusive || other.isExclusive
+      const bars = (other: Call) => !other.hasHolderOf(call) && (call.asksExclusive || other.isExclusive)
       return held.some((other) => bars(other) && other.common(call).length > 0)
     }
     const standsBehind = (call: Call, other: Call) =>
       (call.want.kind !== 'license' || needsUnits(call, held)) &&
-      other.common(call).some((name) => needs(call, name) || sharesTasks(other, call))
+      other.common(call).some((name) => needs(call, name))
     const waiting = new Set(mayWait.filter(waitsForHolder))
     for (const other of waiting) for (const call of mayWait) if (standsBehind(call, other)) waiting.add(call)
     return waiting
@@ -267,33 +263,20 @@ function needsUnits(call: Call, held: readonly Call[]): boolean {
   return unitsOf([...held, call]) > unitsOf(held)
 }
 
-/** Two calls of one owner that wait for each other inside the client. */
-function sharesTasks(one: Call, other: Call): boolean {
-  return one.owner === other.owner && (one.isOfTask || other.isOfTask)
+/** Whether the re-entrant lock `held` lets the call take this name at once. */
+function givesAgain(held: Call, call: Call, name: string): boolean {
+  return held.hasHolderOf(call) && held.keys.has(name) && (held.isExclusive || !call.asksExclusive)
 }
 
-/** Among the tasks of one owner, a task whose lock keeps a call waiting does not wait behind that call. */
-function judgePlaces(waiting: readonly Call[], held: readonly Call[]): string | undefined {
-  const rivals = (call: Call, among: readonly Call[]) =>
-    among.filter((other) => other !== call && other.common(call).length > 0)
-  const holders = (call: Call) => rivals(call, held).filter((other) => sharesTasks(other, call))
-  const locks = waiting.filter(({ want }) => want.kind === 'lock')
-  const meetsOthers = (call: Call) =>
-    rivals(call, [...locks, ...held]).some(({ owner }) => owner !== call.owner)
-  const stuck = locks.find((call) => {
-    const own = locks.filter(({ owner }) => owner === call.owner)
-    const isAwaited = own.flatMap(holders).some(({ task }) => task === call.task)
-    return isAwaited && holders(call).length === 0 && !own.some(meetsOthers)
-  })
-  return stuck && `${stuck.name} waits only for a place in the queue, and another call waits for its task`
+/** A block fails with the loss of a lock that it names as a proof, and is invalid if that lock is of another connector. */
+function isErrorOfProof({ proofs }: Call, code: string): boolean {
+  return proofs.some(({ excuses }) => excuses.has(code) || (code === 'invalid' && excuses.has('closed')))
 }
 
 function excludes(one: Call, other: Call): boolean {
   if (one.common(other).length === 0) return false
   if (one.want.kind === 'number') return one.value === other.value
-  // A bundle may enter the block that its own task is in.
-  if (other.isBundle && one.isBlock && one.task === other.task) return false
-  if (one.owner === other.owner) return sharesTasks(one, other)
+  if (one.hasHolderOf(other)) return false
   return one.want.kind === 'code' || one.isExclusive || other.isExclusive
 }
 

@@ -5,6 +5,7 @@ import {
   type Action,
   clientOf,
   describe,
+  type LockWant,
   namesOf,
   type OwnerName,
   type Program,
@@ -25,6 +26,8 @@ export interface ProgramStage {
   readonly product: number
   /** The program must come to rest in this time. */
   readonly patienceMs: number
+  /** Its time is virtual, so a program can wait for the cluster's timers at no cost. */
+  readonly isSimulated: boolean
   /** A rule that the cluster or the client has broken, which only the stage can see. */
   complaint(): string | undefined
   nowMs(): number
@@ -53,7 +56,7 @@ export function play(program: Program, stage: ProgramStage): Promise<void> {
 /** Hands the steps to the client, and the results to the model. */
 class Player {
   readonly #stage: ProgramStage
-  readonly #model = new Model()
+  readonly #model: Model
   readonly #lines: string[] = []
   /** The blocks that each task is in, the innermost last. */
   readonly #blocks = new Map<string, Call[]>()
@@ -62,21 +65,21 @@ class Player {
   /** Error codes that a fault of this round explains for any request. */
   readonly #faultCodes = new Set<string>()
   #hasEmergency = false
-  /** The modes in which the client has locks that are not re-entrant. */
-  #taskLocks: readonly string[] = []
+  #sameTaskProves = false
   #hasBundles = false
   #answers = 0
   #complaint: string | undefined
 
   constructor(stage: ProgramStage) {
     this.#stage = stage
+    this.#model = new Model(stage.isSimulated)
   }
 
   async play({ steps, emergency }: Program): Promise<void> {
     const onDone = (features: StepAnswer['value']) => {
       this.#hasEmergency = emergency && features.emergency === true
       this.#hasBundles = features.bundles === true
-      this.#taskLocks = features.taskLocks as string[]
+      this.#sameTaskProves = features.sameTaskProves === true
     }
     void this.#request('', 'begin', {}, { onDone })
     await this.#until(() => this.#silence())
@@ -183,14 +186,15 @@ class Player {
   #take(given: Take): boolean {
     const model = this.#model
     const { owner, want: wish } = given
-    const want =
-      wish.kind === 'lock' && !this.#taskLocks.includes(wish.mode) ? { ...wish, reentrant: true } : wish
     const tasks = Array.from(
       { length: tasksPerOwner },
       (_, at) => `${owner}/${(given.task + at) % tasksPerOwner}`,
     )
     const task = tasks.find((one) => this.#isFree(one))
     if (task === undefined) return false
+    const proofs = this.#proofsOf(task, given)
+    const want = wish.kind === 'lock' ? withoutNamesOf(proofs, wish) : wish
+    if (want === undefined) return false
     const waits = want.kind !== 'code' && want.kind !== 'number'
     const take = {
       ...given,
@@ -198,9 +202,9 @@ class Player {
       waitMs: waits ? given.waitMs : 0,
       block: given.block && want.kind !== 'number',
     }
-    const isPart = want.kind === 'lock' ? want.reentrant : want.kind !== 'code'
-    take.bundle &&= this.#hasBundles && isPart && take.waitMs === 0 && !take.block
+    take.bundle &&= this.#hasBundles && want.kind !== 'code' && take.waitMs === 0 && !take.block
     const call = new Call(model.calls.length + 1, take, task, model.round, this.#stage.nowMs())
+    call.proofs = proofs
     model.began(call)
     if (want.kind === 'license' && this.#faultCodes.has('emergencyOnly'))
       model.disturb((other) => other.want.kind === 'license', [...this.#faultCodes], false)
@@ -222,6 +226,11 @@ class Player {
       this.#judge(model.granted(call, Number(value.token ?? 0), String(value.value ?? '')))
     })
     return true
+  }
+
+  #proofsOf(task: string, { want, block }: Take): Call[] {
+    if (!this.#sameTaskProves || want.kind !== 'lock' || !block) return []
+    return this.#blocks.get(task)?.filter((outer) => outer.want.kind === 'lock') ?? []
   }
 
   #fieldsOf({ want }: Take): object {
@@ -415,6 +424,17 @@ class Player {
       if (complaint === undefined) return
     }
   }
+}
+
+/**
+ * Leaves out the names that the client would borrow from an enclosing block, because the model knows only what the cluster
+ * grants. The programs of nested blocks test borrowing. Returns undefined if no name is left.
+ */
+function withoutNamesOf(proofs: readonly Call[], want: LockWant): LockWant | undefined {
+  const all = namesOf(want)
+  const names = all.filter((name) => !proofs.some(({ keys }) => keys.has(name)))
+  if (names.length === all.length) return want
+  return names.length === 0 ? undefined : { ...want, names, lines: 0 }
 }
 
 function sequenceOf(kind: 'gapless' | 'fast'): object {

@@ -6,6 +6,12 @@ export const clientOf = { maria: 'erp', joao: 'erp', ana: 'jobs' } as const
 export type OwnerName = keyof typeof clientOf
 export const owners = Object.keys(clientOf) as OwnerName[]
 
+/** A cycle that rests on a hint is refused after this time. */
+export const hintedCycleMs = 5_000
+
+/** A clock of the cluster and one of the kit may round differently. */
+export const roundingMs = 2
+
 export const tasksPerOwner = 3
 /** Of the one semaphore. */
 export const permitsTotal = 3
@@ -81,7 +87,7 @@ function describeWant(want: Want): string {
   switch (want.kind) {
     case 'lock': {
       const names = [...want.names, ...(want.lines > 0 ? [`${want.lines} lines`] : [])]
-      return `${want.mode} lock [${names.join(', ')}]${want.reentrant ? '' : ', not re-entrant'}`
+      return `${want.mode} lock [${names.join(', ')}]${want.reentrant ? ', re-entrant' : ''}`
     }
     case 'code':
       return `code ${want.name}`

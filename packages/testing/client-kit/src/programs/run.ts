@@ -4,8 +4,7 @@ import { scarceProduct } from '../license.ts'
 import { after, patienceMs } from '../stage.ts'
 import { binaryGround, type Ground, httpGround } from './grounds.ts'
 import { type ProgramStage, play } from './play.ts'
-import { playFixedOrder } from './play-fixed-order.ts'
-import { type SearchOptions, searchFixedOrder, searchPrograms } from './search.ts'
+import { type SearchOptions, searchPrograms } from './search.ts'
 
 export interface ProgramOptions extends SearchOptions {
   /** For a client that speaks HTTP: a gateway whose cluster has the key of `kitKey`, and serves nobody else. */
@@ -15,11 +14,6 @@ export interface ProgramOptions extends SearchOptions {
 /** No busy machine ends a session. */
 const ttlMs = 120_000
 const pauseMaxMs = 100
-/**
- * For every this many ordinary generated test programs, one program that takes its locks in a fixed order is run. Those
- * are fewer because each takes much longer.
- */
-const programsPerFixedOrder = 10
 /** Shrinking meets many failures, and each one takes the whole patience. */
 const shrinkingPatienceMs = 4_000
 
@@ -52,11 +46,7 @@ export async function runPrograms(command: string, options: ProgramOptions): Pro
       }
     }
   try {
-    const runs = Math.ceil(options.runs / programsPerFixedOrder)
-    return (
-      (await searchPrograms(withDriver(play), options)) ??
-      (await searchFixedOrder(withDriver(playFixedOrder), { ...options, runs }))
-    )
+    return await searchPrograms(withDriver(play), options)
   } finally {
     await end()
   }
@@ -71,6 +61,7 @@ function stageOf(driver: Driver, ground: Ground, isShrinking: boolean): ProgramS
     namespace,
     product: scarceProduct,
     patienceMs: isShrinking ? shrinkingPatienceMs : patienceMs,
+    isSimulated: false,
     complaint: () => ground.complaints[0],
     nowMs: () => performance.now(),
     pause: (ms) => after(Math.min(ms, pauseMaxMs)),

@@ -1,6 +1,5 @@
 import { wholeNumber } from '@tranca/tool'
 import * as fc from 'fast-check'
-import { type FixedOrderProgram, fixedOrderPrograms } from './fixed-order.ts'
 import { programs } from './generate.ts'
 import { ProgramFailure } from './play.ts'
 import type { Program } from './program.ts'
@@ -26,14 +25,6 @@ export function searchPrograms(
   options: SearchOptions,
 ): Promise<string | undefined> {
   return search(programs, playOne, options)
-}
-
-/** Searches like {@link searchPrograms}, but among programs that take their locks in one fixed order. */
-export function searchFixedOrder(
-  playOne: (program: FixedOrderProgram, isShrinking: boolean) => Promise<void>,
-  options: SearchOptions,
-): Promise<string | undefined> {
-  return search(fixedOrderPrograms, playOne, options)
 }
 
 async function search<P>(

@@ -7,6 +7,7 @@ import { allKinds, type Held, hold, holdEach, kindsOf } from './held.ts'
 
 const shortMs = 300
 /** Longer than the kit's patience: a client that only waits for its deadline fails. */
+const reentrant = { reentrant: true }
 const longTtlMs = 60_000
 
 export const losses: readonly Scenario<AnyStage>[] = [
@@ -131,7 +132,7 @@ export const losses: readonly Scenario<AnyStage>[] = [
   },
   {
     name: 'first-grant-last',
-    expects: 'two grants of one lock stay held if the answer of the first one arrives last',
+    expects: 'two grants of one re-entrant lock stay held if the answer of the first one arrives last',
     isParallel: true,
     async run(stage) {
       await stage.open({ ttlMs: longTtlMs })
@@ -141,9 +142,9 @@ export const losses: readonly Scenario<AnyStage>[] = [
         granted.open()
         return passed.opened
       }, 'locks')
-      const first = hold(stage, 'lock')
+      const first = hold(stage, 'lock', reentrant)
       await Promise.race([granted.opened, first])
-      const second = await hold(stage, 'lock')
+      const second = await hold(stage, 'lock', reentrant)
       passed.open()
       for (const held of [await first, second]) await held.expectHeld()
       return 'both are held'
@@ -175,14 +176,16 @@ export const losses: readonly Scenario<AnyStage>[] = [
   },
   {
     name: 'not-reentrant',
-    expects: 'a lock that is not re-entrant excludes tasks of its own owner, and each gets a new token',
+    expects:
+      'a lock excludes other calls of its own owner unless both are re-entrant, and each gets a new token',
     isParallel: true,
     async run(stage) {
       const { open, ask, done } = stage
-      const alone = { kind: 'lock', owner: 'u1', name: 'a', reentrant: false }
+      const alone = { kind: 'lock', owner: 'u1', name: 'a' }
       await open()
-      const [first, again] = [await hold(stage, 'lock'), await hold(stage, 'lock')]
-      if (first.value.token !== again.value.token) throw new Unexpected('an ordinary lock is not re-entrant')
+      const [first, again] = [await hold(stage, 'lock', reentrant), await hold(stage, 'lock', reentrant)]
+      if (first.value.token !== again.value.token)
+        throw new Unexpected('a re-entrant lock has got a second token')
       for (const [waitMs, cause] of [
         [0, 'held'],
         [50, 'timeout'],
@@ -213,7 +216,7 @@ export const losses: readonly Scenario<AnyStage>[] = [
         await leave(first)
       }
       await soon('a task of the owner never got the lock', Promise.all([...tasks, release()]))
-      await soon('an ordinary call never got the lock', ordinaryCallsWait(stage))
+      await soon('a re-entrant call never got the lock', reentrantCallsWait(stage))
       if (tokens.every((token, at) => at === 0 || token > tokens[at - 1]!))
         return `tokens ${tokens.join(', ')}`
       throw new Unexpected(`the tokens were ${tokens.join(', ')}`)
@@ -221,23 +224,23 @@ export const losses: readonly Scenario<AnyStage>[] = [
   },
 ]
 
-/** A call that forgets the option must not enter a lock that is held, or asked for, with it. */
-async function ordinaryCallsWait(stage: AnyStage): Promise<void> {
-  const ordinary = { kind: 'lock', owner: 'u1', name: 'b' }
+/** A re-entrant call must not enter a lock that another call of its owner holds or asks for without that option. */
+async function reentrantCallsWait(stage: AnyStage): Promise<void> {
+  const ofOwner = { kind: 'lock', owner: 'u1', name: 'b', ...reentrant }
   const expectRefusal = async (waitMs: number, cause: string) => {
-    const outcome = await stage.ask('hold', { ...ordinary, waitMs })
+    const outcome = await stage.ask('hold', { ...ofOwner, waitMs })
     if (outcome.kind === 'refused' && outcome.cause === cause) return
     throw new Unexpected(
-      `an ordinary call beside a lock that is not re-entrant got ${describeOutcome(outcome)}`,
+      `a re-entrant call beside a lock that is not re-entrant got ${describeOutcome(outcome)}`,
     )
   }
-  const other = await hold(stage, 'lock', { ...ordinary, owner: 'u2' })
+  const other = await hold(stage, 'lock', { ...ofOwner, owner: 'u2' })
   const inside = new Set<Held>()
-  const work = async (reentrant: boolean) => {
-    const held = await hold(stage, 'lock', { ...ordinary, reentrant, waitMs: longTtlMs })
-    if (inside.size > 0) throw new Unexpected('an ordinary call shared a lock that is not re-entrant')
+  const work = async (isReentrant: boolean) => {
+    const held = await hold(stage, 'lock', { ...ofOwner, reentrant: isReentrant, waitMs: longTtlMs })
+    if (inside.size > 0) throw new Unexpected('a re-entrant call shared a lock that is not re-entrant')
     inside.add(held)
-    if (reentrant) await held.expectHeld()
+    if (isReentrant) await held.expectHeld()
     else {
       await expectRefusal(0, 'held')
       await expectRefusal(50, 'timeout')

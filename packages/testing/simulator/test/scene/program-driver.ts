@@ -30,7 +30,8 @@ interface Request {
   readonly waitMs: number
   readonly names: string[]
   readonly mode: 'exclusive' | 'shared'
-  readonly reentrant: boolean
+  readonly reentrant?: boolean
+  readonly within?: number | null
   readonly name: string
   readonly count: number
   readonly total: number
@@ -92,7 +93,6 @@ export class ProgramDriver {
     switch (op) {
       case 'begin':
         return {
-          taskLocks: ['exclusive', 'shared'],
           emergency: true,
           bundles: true,
           fixedOrder: true,
@@ -164,12 +164,11 @@ export class ProgramDriver {
     }
   }
 
-  #callOf({ client, owner, handle, waitMs, mode, reentrant, user, group, units }: Request) {
+  #callOf({ client, owner, handle, waitMs, mode, reentrant, within, user, group, units }: Request) {
     const wait = { waitMs, signal: this.#cancelers.get(handle)!.signal }
-    const [ofLock, ofLicense] = [
-      { ...wait, mode, reentrant },
-      { ...wait, user, group, units },
-    ]
+    const enclosing = typeof within === 'number' ? (this.#handles.get(within) as Lock) : within
+    const ofLock = { ...wait, mode, within: enclosing, ...(reentrant && { reentrant }) }
+    const ofLicense = { ...wait, user, group, units }
     return { owner: this.#clients.get(client)!.owner(owner), wait, ofLock, ofLicense }
   }
 
@@ -190,10 +189,10 @@ export class ProgramDriver {
   async #inBlock(request: Request, work: (handle: Handle) => Promise<void>): Promise<void> {
     const { owner, ofLock, ofLicense } = this.#callOf(request)
     if (request.owner === undefined) {
-      const { client, names, mode, user } = request
+      const { client, names, user } = request
       return this.#clients
         .get(client)!
-        .withLock(names, (lock: TaskLock) => work(lock as Lock), { mode, user })
+        .withLock(names, (lock: TaskLock) => work(lock as Lock), { ...ofLock, user })
     }
     if (request.kind === 'lock') return owner.withLock(request.names, work, ofLock)
     if (request.kind === 'license') return owner.withLicense(request.product, work, ofLicense)
@@ -210,6 +209,7 @@ function partOf({
   kind,
   names,
   mode,
+  reentrant = false,
   name,
   count,
   total,
@@ -219,7 +219,8 @@ function partOf({
   units,
   spec,
 }: Request): BundlePart {
-  if (kind === 'lock') return { op: 'lock.acquire', locks: names.map((one) => ({ name: one, mode })) }
+  if (kind === 'lock')
+    return { op: 'lock.acquire', locks: names.map((one) => ({ name: one, mode })), reentrant }
   if (kind === 'license') return { op: 'license.checkout', product, user, group, units }
   if (kind === 'permits') return { op: 'semaphore.acquire', name, permits: count, total }
   return { op: 'sequence.reserve', name, scope: { company: '', branch: '' }, spec }

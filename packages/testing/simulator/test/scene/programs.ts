@@ -1,5 +1,5 @@
 import { Connector, openAdmin } from '@tranca/client'
-import { type ProgramStage, play, playFixedOrder, searchFixedOrder, searchPrograms } from '@tranca/client-kit'
+import { type ProgramStage, play, searchPrograms } from '@tranca/client-kit'
 import { keyFile, product } from '../../src/workload/vendor.ts'
 import type { Host } from '../../src/world/host.ts'
 import { Outage } from './outage.ts'
@@ -59,6 +59,7 @@ class ProgramScene extends Outage {
       namespace,
       product: product.full,
       patienceMs: 4 * ttlMs,
+      isSimulated: true,
       complaint: () => world.violation?.reason,
       nowMs: () => world.schedule.nowMs,
       pause,
@@ -94,18 +95,6 @@ export function searchOnSimulator(folder: string, options: Search): Promise<stri
     const hasFailover = program.steps.some(({ action }) => action.op === 'failover')
     return playOnScene(hasFailover, (stage) => play(program, stage))
   }, options)
-}
-
-/**
- * Runs generated programs that take their locks in a fixed order on the simulator. Returns the report of the first
- * program that fails, or undefined if none does.
- */
-export function searchFixedOrderOnSimulator(folder: string, options: Search): Promise<string | undefined> {
-  const playOnScene = scenePlayer(folder, options)
-  return searchFixedOrder(
-    (program) => playOnScene(program.failoverMs !== undefined, (stage) => playFixedOrder(program, stage)),
-    options,
-  )
 }
 
 /**
