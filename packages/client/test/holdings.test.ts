@@ -205,3 +205,13 @@ t.test('a release by a plain request reaches the objects of that lock', async (t
   await world.until(session.request({ op: 'lock.release', owner: 'u', names: ['b'], token: ofCall.token }))
   for (const lock of [ofOwner, ofCall]) t.strictSame([lock.isHeld, lock.lossReason], [false, 'ownerReleased'])
 })
+
+t.test('parallel calls inside one lock need two commands each, however long they wait', async (t) => {
+  const { world, cluster, reach } = fakeCluster()
+  const session = await world.until(connect({ ...reach, namespace: 'test' }))
+  const user = session.owner('u')
+  const slowly = () => new Promise<void>((resolve) => world.setTimer(resolve, 50))
+  const lines = () => Promise.all(Array.from({ length: 200 }, () => user.withLock('stock', slowly)))
+  await world.until(user.withLock('batch', lines), 60_000)
+  t.equal(cluster.seen.filter(({ op }) => op.startsWith('lock.')).length, 2 * 201)
+})

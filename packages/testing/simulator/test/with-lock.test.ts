@@ -1,5 +1,6 @@
 import { AsyncLocalStorage } from 'node:async_hooks'
 import { Connector, type Owner, type TaskLock, type TrancaError } from '@tranca/client'
+import fastq from 'fastq'
 import t, { type Test } from 'tap'
 import { NAMESPACE, Outage, TTL_MS } from './scene/outage.ts'
 
@@ -126,6 +127,18 @@ await t.test(
     t.strictSame([await codes(slow), await codes(job)], [['ok'], ['ok']], 'a job within nothing only waits')
   },
 )
+
+await t.test("a job in a queue does not enter the lock of the request whose job ran before it", async (t) => {
+  const { tranca, after, codes } = await start(t)
+  const queue = fastq.promise((job: () => Promise<unknown>) => job(), 1)
+  const steps: string[] = []
+  const ana = tranca.withLock('order', () => {
+    void queue.push(() => after(100, () => steps.push('mail')))
+    return after(1_000, () => steps.push('ana'))
+  })
+  const bia = after(80, () => queue.push(() => tranca.withLock('order', () => steps.push('bia'))))
+  t.strictSame([await codes(ana, bia), steps], [['ok', 'ok'], ['mail', 'ana', 'bia']])
+})
 
 await t.test('a lock of another connector is no proof', async (t) => {
   const { tranca, scene, codes } = await start(t)
