@@ -36,15 +36,14 @@ t.teardown(async () => {
 t.test('tasks of two owners are in a deadlock only if their locks are nested', async (t) => {
   const [a, b] = [session.owner('a'), session.owner('b')]
   const codeOf = (call: Promise<unknown>) => call.then(() => 'ok').catch((error) => error.code)
-  const alone = (waitMs: number) => ({ reentrant: false, waitMs })
-  const held = await Promise.all([a.lock('X', alone(0)), b.lock('Y', alone(0))])
-  const crossed = [a.lock('Y', alone(100)), b.lock('X', alone(100))]
+  const held = await Promise.all([a.lock('X', { waitMs: 0 }), b.lock('Y', { waitMs: 0 })])
+  const crossed = [a.lock('Y', { waitMs: 100 }), b.lock('X', { waitMs: 100 })]
   t.strictSame(await Promise.all(crossed.map(codeOf)), ['timeout', 'timeout'])
   await Promise.all(held.map((lock) => lock.release()))
 
   // Both outer requests are sent before any inner one.
   const nest = (owner: typeof a, outer: string, inner: string) =>
-    owner.withLock(outer, () => owner.withLock(inner, () => undefined, alone(60_000)), alone(0))
+    owner.withLock(outer, (within) => owner.withLock(inner, () => undefined, { within }), { waitMs: 0 })
   const nested = await Promise.all([nest(a, 'X', 'Y'), nest(b, 'Y', 'X')].map(codeOf))
   t.strictSame(nested.sort(), ['deadlock', 'ok'])
 })

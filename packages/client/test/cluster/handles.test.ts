@@ -120,16 +120,16 @@ await t.test('a wait that is given up, and a wrong time, leave nothing', async (
 
 await t.test('the message of a deadlock names its locks', async (t) => {
   const [x, y] = [await ana.lock('x'), await eva.lock('y')]
-  const waiting = ana.lock('y', { priority: 1 })
+  const waiting = ana.lock('y', { priority: 1, within: x })
   await until('Ana waits', isQueued('y'))
-  await t.rejects(eva.lock('x'), { code: 'deadlock', message: /deadlock \((x, y|y, x)\)$/ })
+  await t.rejects(eva.lock('x', { within: y }), { code: 'deadlock', message: /deadlock \((x, y|y, x)\)$/ })
   await y.release()
   await Promise.all([x.release(), (await waiting).release()])
 })
 
-await t.test('a name is exclusive while one of its handles is', async (t) => {
+await t.test('a name is exclusive while one of its re-entrant handles is', async (t) => {
   const canRead = () => codeOf(eva.withLock('f', () => undefined, { mode: 'shared', waitMs: 0 }))
-  const [outer, inner] = [await ana.lock('f'), await ana.lock('f')]
+  const [outer, inner] = [await ana.lock('f', { reentrant: true }), await ana.lock('f', { reentrant: true })]
   await Promise.all([inner.downgrade(), inner.downgrade()])
   await inner.downgrade()
   t.equal(await canRead(), 'held')
@@ -140,13 +140,14 @@ await t.test('a name is exclusive while one of its handles is', async (t) => {
   t.strictSame((await stateOf('f')).holders, [])
 })
 
-await t.test('a bundle does not enter the lock that another task of its owner has alone', async (t) => {
-  const take = () =>
-    codeOf(ana.bundle([{ op: 'lock.acquire', locks: [{ name: 'k' }] }]).then((all) => all.release()))
-  const [alone, crossing] = await Promise.all([ana.lock('k', { reentrant: false }), take()])
-  t.strictSame([crossing, await take()], ['held', 'held'])
-  await alone.release()
-  t.equal(await ana.withLock('k', take, { reentrant: false }), 'ok', 'its own work enters')
+await t.test('a lock is not downgraded while a call within it uses its names', async (t) => {
+  const outer = await ana.lock('k')
+  const inner = await ana.lock('k', { within: outer })
+  t.equal(await codeOf(outer.downgrade()), 'invalid')
+  await inner.release()
+  await outer.downgrade()
+  t.equal(await codeOf(ana.lock('k', { within: outer })), 'upgrade')
+  await outer.release()
   t.strictSame((await stateOf('k')).holders, [])
 })
 
@@ -181,9 +182,9 @@ await t.test('the end of a block gives back, and a spec has defaults', async (t)
 
 await t.test('leases, waits and the lines of a document go through a change of leader', async (t) => {
   const lines = Array.from({ length: 3_000 }, (_, at) => `item ${at % 1_500}`)
-  const order = await ana.lock(lines, { reentrant: false })
+  const order = await ana.lock(lines)
   t.equal(order.names.length, 1_500)
-  const second = ana.withLock(lines, (lock) => lock.token, { reentrant: false })
+  const second = ana.withLock(lines, (lock) => lock.token, { within: null })
   const [held, next] = [tranca.lockLease('i'), tranca.lockLease('i')]
   await held.acquire(HOUR_MS)
   const waiting = next.acquire(HOUR_MS, { waitMs: 120_000 })

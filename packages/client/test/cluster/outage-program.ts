@@ -39,7 +39,7 @@ const second = await numbers.transaction(async (_, draw) => {
 })
 await lost
 console.log('lost:', ...held.map(({ lossReason }) => lossReason))
-console.log('without the cluster:', await codeOf(maria.lock('b', { reentrant: false })))
+console.log('without the cluster:', await codeOf(maria.lock('b')))
 await maria.release()
 console.log('signed out')
 
