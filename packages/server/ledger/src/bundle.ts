@@ -6,7 +6,7 @@ import type { Session } from './graph.ts'
 import type { LicenseRequest } from './license/asked.ts'
 import { checkCheckout, licenseCheckout, noteRefusal } from './license/checkout.ts'
 import { PARTS_PER_BUNDLE_MAX } from './limits.ts'
-import { lockAcquire } from './lock/acquire.ts'
+import { callOf, lockAcquire } from './lock/acquire.ts'
 import { checkLineCount } from './lock/lines.ts'
 import { isOwner, OWNER_EXPECTED, withoutBlankEnds } from './names.ts'
 import type { AnyCommand, OperationResult, SessionCommand } from './operation.ts'
@@ -48,7 +48,7 @@ export const bundle: SessionCommand<'bundle'> = {
     if (unknown !== undefined) return invalid('parts.op', unknown.op, expect('bundlePart'))
     const bad =
       checkLockCount(state.core, parts) ??
-      checkDistinct(parts) ??
+      checkDistinct(state, parts) ??
       checkNameLimit(state, session.namespace, parts)
     if (bad !== undefined) return bad
     for (let part = 0; part < parts.length; part += 1) {
@@ -133,10 +133,10 @@ function checkLockCount(core: Core, parts: readonly BundlePart[]): Refusal | und
   return lines === 0 ? undefined : checkLineCount(core, 'parts.locks', lines)
 }
 
-function checkDistinct(parts: readonly BundlePart[]): Refusal | undefined {
+function checkDistinct({ locks }: State, parts: readonly BundlePart[]): Refusal | undefined {
   const seen = new Set<string>()
   // Re-entrant parts may name the same lock. They have one holder, so a lock that is free for each is free for all.
-  const mayRepeatLocks = parts.every((part) => part.op !== 'lock.acquire' || part.call === undefined)
+  const mayRepeatLocks = parts.every((part) => part.op !== 'lock.acquire' || callOf(locks, part) === undefined)
   for (const part of parts) {
     if (part.op === 'lock.acquire' && mayRepeatLocks) continue
     for (const name of new Set(namesOf(part))) {

@@ -156,7 +156,8 @@ function grant(
   return { ok: true, value: { token, counts: countsOfLines(counts, places) } }
 }
 
-function callOf({ core }: Locks, { call, ownerless }: RequestOf<'lock.acquire'>): CallKind | undefined {
+/** Returns the kind of call that a request is, or undefined if its owner will be the holder. */
+export function callOf({ core }: Locks, { call, ownerless }: Pick<RequestOf<'lock.acquire'>, 'call' | 'ownerless'>): CallKind | undefined {
   return call ?? (ownerless === true && core.level >= CALL_LOCKS_LEVEL ? 'block' : undefined)
 }
 

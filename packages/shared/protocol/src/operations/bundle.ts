@@ -17,7 +17,7 @@ import {
   units,
   user,
 } from './license-shapes.ts'
-import { lockCall, lockRequests, owner, permits, scope, sequenceSpec, token, value } from './shapes.ts'
+import { lockCall, lockRequests, owner, ownerless, permits, scope, sequenceSpec, token, value } from './shapes.ts'
 
 const spec = optional(sequenceSpec, 'Definition for a sequence that does not exist yet.')
 const seedIfAbsent = optional(
@@ -42,7 +42,7 @@ const bundlePart = choice(
     lingerMs,
     idleMs,
   }),
-  variant(32, 'lock.acquire', { locks: lockRequests, call: lockCall }),
+  variant(32, 'lock.acquire', { locks: lockRequests, call: lockCall, ownerless }),
   variant(50, 'semaphore.acquire', { name, permits: byDefault(permits, 1), total: optional(permits) }),
   variant(66, 'sequence.reserve', {
     name,

@@ -2,8 +2,8 @@ import { limits } from '../limits.ts'
 import { operation } from '../operation.ts'
 import { list, readField, readOptional } from '../schema/containers.ts'
 import { boolean, count, integer, name } from '../schema/scalars.ts'
-import { byDefault, documented, hintSince, optional, since } from '../schema/schema.ts'
-import { lockCall, lockRequests, owner, token, waitMs } from './shapes.ts'
+import { byDefault, documented, optional, since } from '../schema/schema.ts'
+import { lockCall, lockRequests, owner, ownerless, token, waitMs } from './shapes.ts'
 
 const wait = byDefault(waitMs, 0)
 const priority = byDefault(
@@ -44,13 +44,6 @@ const hints = since(
   optional(
     tokens,
     "Tokens of locks of this session that may stay held until this request ends. If the field is present, even empty, the owner's handles and re-entrant locks are hints too. A hint never grants a lock. A cycle through one ends after 5 s.",
-  ),
-)
-const ownerless = hintSince(
-  10,
-  optional(
-    boolean,
-    'The gateway sets it for a request without an owner. From feature level 10 on, it counts as `call: block`.',
   ),
 )
 const counts = documented(

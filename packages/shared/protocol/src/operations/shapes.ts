@@ -1,7 +1,7 @@
 import { limits } from '../limits.ts'
 import { list, readField, readOptional, struct } from '../schema/containers.ts'
 import { boolean, bytes, count, integer, name, oneOf, signed, text, word } from '../schema/scalars.ts'
-import { byDefault, documented, optional, type Schema, since } from '../schema/schema.ts'
+import { hintSince, byDefault, documented, optional, type Schema, since } from '../schema/schema.ts'
 
 // This file has the field schemas that several operations on sessions, locks and sequences share.
 
@@ -81,6 +81,13 @@ export const lockCall = since(
   optional(
     oneOf('block', 'handle'),
     'Makes this request a holder of its own, which also excludes the other requests of its owner. Its token releases it. A `block` ends with a piece of code. A `handle` may be kept anywhere, so it is a hint for the other requests of its owner. Absent: the owner is the holder, and gets its names again at once. Send it only to a node that has announced the feature `calls`.',
+  ),
+)
+export const ownerless = hintSince(
+  10,
+  optional(
+    boolean,
+    'The gateway sets it for a request without an owner. From feature level 10 on, it counts as `call: block`.',
   ),
 )
 export const lockNames = documented(
