@@ -48,6 +48,11 @@ export function cycleOf(
   return { victim: victimOf(waiters), members, passer, links }
 }
 
+/** Returns `passes` of the lock on whose account the cycle's passer overtakes. */
+export function passesOf({ passer, links }: Cycle): number {
+  return links.find(({ waiter }) => waiter === passer)?.kept?.passes ?? 0
+}
+
 /** Chooses the request to refuse: the one with the lowest priority, or the youngest among equals. */
 export function victimOf(waiters: readonly Waiter[]): Waiter {
   return waiters.reduce((victim, waiter) => (isBetterVictim(waiter, victim) ? waiter : victim))

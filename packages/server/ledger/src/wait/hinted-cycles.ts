@@ -2,7 +2,7 @@ import type { Core } from '../core.ts'
 import { type Owner, type Waiter, waitersOf } from '../graph.ts'
 import { CALL_LOCKS_LEVEL } from '../levels.ts'
 import type { Timed } from '../timers.ts'
-import { type Cycle, victimOf } from './cycle.ts'
+import { type Cycle, passesOf, victimOf } from './cycle.ts'
 import { hintedKeeps, type KeepRule } from './keeps.ts'
 import type { Resolver } from './resolver.ts'
 
@@ -123,11 +123,6 @@ export class HintedCycles {
     core.timers.set(waiter.check)
     core.rows.mark(waiter)
   }
-}
-
-/** Returns `passes` of the lock on whose account the cycle's passer overtakes. */
-function passesOf({ passer, links }: Cycle): number {
-  return links.find(({ waiter }) => waiter === passer)?.kept?.passes ?? 0
 }
 
 function namedCount({ proofs, hints }: Waiter): number {

@@ -1,7 +1,7 @@
 import type { Owner, Waiter } from '../graph.ts'
 import type { Refusal } from '../result.ts'
 import type { Calls } from './calls.ts'
-import type { Cycle } from './cycle.ts'
+import { type Cycle, passesOf } from './cycle.ts'
 import { DeadlockSearch } from './deadlock.ts'
 import { type KeepRule, knownKeeps } from './keeps.ts'
 import { withEarlierOwnWaiters } from './passers.ts'
@@ -44,7 +44,7 @@ export class Resolver {
         waiter?.call === undefined ? this.search.find(owner, waiter, keeps) : this.findQuickly(waiter, keeps)
       if (cycle === undefined) return
       const victim = choose(cycle.victim)
-      if (cycle.passer !== undefined) this.letPass(cycle.passer)
+      if (cycle.passer !== undefined) this.letPass(cycle.passer, passesOf(cycle))
       else this.refuse(victim, victim.deadlock(cycle.members))
     }
   }
