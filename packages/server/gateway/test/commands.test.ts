@@ -188,6 +188,51 @@ await t.test('a request that waits keeps its place over broken connections', asy
   t.match(await third, { status: 200 })
 })
 
+await t.test('a lock request without an owner is a holder of its own', async (t) => {
+  const erp = await new Erp(await startPlace(t)).open()
+  const names = ['A']
+  const firstKey = { 'idempotency-key': randomUUID() }
+  const { token } = (await erp.ask('POST', '/v1/locks', { names }, firstKey)).body
+  const repeated = await erp.ask('POST', '/v1/locks', { names }, firstKey)
+  t.strictSame([repeated.body, repeated.headers.get('tranca-replayed')], [{ token, counts: [1] }, 'true'])
+  t.match(await erp.ask('POST', '/v1/locks', { names }), { status: 423, body: { type: 'held' } })
+  t.match(await erp.ask('POST', '/v1/ops/lock.acquire', { locks: [{ name: 'A' }] }), { status: 423 })
+  t.match(await erp.ask('POST', '/v1/locks/release', { names }), {
+    status: 400,
+    body: { type: 'invalid', field: 'token' },
+  })
+
+  const key = randomUUID()
+  const wait = (prefer: string) =>
+    erp.ask('POST', '/v1/locks', { names, waitMs: 60_000 }, { 'idempotency-key': key, prefer })
+  t.equal((await wait('wait=1')).status, 202)
+  const again = wait('wait=20')
+  t.equal((await erp.ask('GET', '/v1/locks/A')).body.queue.length, 1)
+  t.equal((await erp.ask('POST', '/v1/locks/release', { names, token })).status, 200)
+  const second = (await again).body
+  t.ok(second.token > token)
+  t.match((await erp.ask('GET', `/v1/requests/${key}`)).body, { state: /^done$/, result: second })
+  t.match((await erp.ask('POST', '/v1/locks/release', { names, token })).body, { type: 'notHolder' })
+  t.equal((await erp.ask('POST', '/v1/locks/release', { names, token: second.token })).status, 200)
+  t.strictSame((await erp.ask('GET', '/v1/locks/A')).body.holders, [], 'a repeated request has no grant')
+
+  const parts = [{ op: 'lock.acquire', locks: [{ name: 'A' }] }]
+  const bundle = (await erp.ask('POST', '/v1/bundles', { parts })).body
+  t.match((await erp.ask('POST', '/v1/bundles', { parts })).body, { type: 'held' }, 'also in a bundle')
+  t.equal((await erp.ask('POST', '/v1/locks/release', { names, token: bundle.token })).status, 200)
+})
+
+await t.test('an owner gets its lock again, unless the request is a call', async (t) => {
+  const erp = await new Erp(await startPlace(t)).open()
+  const lock = async (name: string, more: object) =>
+    (await erp.ask('POST', '/v1/locks', { names: [name], ...more }, { 'tranca-owner': 'maria' })).body
+  const ofOldLibrary = { ofTask: true, within: [], scoped: true, inside: [], unsure: true }
+  t.match([await lock('A', {}), await lock('A', ofOldLibrary)], [{ counts: [1] }, { counts: [2] }])
+  const { token } = await lock('B', { call: 'block' })
+  t.match(await lock('B', { call: 'block', hints: [token] }), { type: 'held', hinted: true })
+  t.match(await lock('B', { call: 'block', proofs: [token], waitMs: -1 }), { type: 'deadlock' })
+})
+
 await t.test('a caller ends its wait by the key of its request', async (t) => {
   const place = await startPlace(t)
   const erp = await new Erp(place).open()

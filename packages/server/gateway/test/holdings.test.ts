@@ -82,6 +82,31 @@ await t.test(
   },
 )
 
+await t.test('each shared call of one owner is held under its own token', async (t) => {
+  const { ask, lost } = await openProgram()
+  const share = async (more: object = { call: 'handle' }) => {
+    const { token } = (await ask('POST', '/v1/locks', { names: ['S'], mode: 'shared', ...more })).body
+    return { kind: 'lock', name: 'S', token }
+  }
+  const all = [await share(), await share(), await share()]
+  t.strictSame(await lost(all), [])
+  await ask('POST', '/v1/locks/release', { names: ['S'], token: all[1]!.token })
+  t.strictSame(await lost(all), [1], 'an older call does not stand in for it')
+  const many = Array.from({ length: 200 }, () => all).flat()
+  t.strictSame(
+    await lost(many),
+    Array.from({ length: 200 }, (_, at) => 3 * at + 1),
+    'several pages',
+  )
+  const reentrant = await share({})
+  const parts = [{ op: 'lock.acquire', locks: [{ name: 'S', mode: 'shared' }] }]
+  const ofBundle = { ...reentrant, token: (await ask('POST', '/v1/bundles', { parts })).body.token }
+  t.strictSame(await lost([...all, reentrant, ofBundle]), [1])
+  await force('lock', 'S')
+  t.strictSame(await lost([...all, reentrant, await share()]), [0, 1, 2, 3], 'nor does a later call')
+  await ask('DELETE', '/v1/owners/maria')
+})
+
 await t.test('each kind is held until it is taken away', async (t) => {
   const { ask, lost, takeAll } = await openProgram()
   const all = await takeAll('A')

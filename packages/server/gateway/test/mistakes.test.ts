@@ -48,8 +48,8 @@ await t.test('the body of a command', async (t) => {
   ])[] = [
     ['Latin-1: two names would become one', 'locks', latin1('{"names": ["João"]}'), wrong('(body)')],
     ['a byte order mark', 'locks', '\uFEFF{"names": ["A"]}', done],
-    ['whole numbers in other forms', 'locks', '{"names": ["A"], "waitMs": 1e1, "leaseMs": 6000.0}', done],
-    ['nothing, written as null', 'locks', '{"names": ["A"], "leaseMs": null, "waitMs": null}', done],
+    ['whole numbers in other forms', 'locks', '{"names": ["B"], "waitMs": 1e1, "leaseMs": 6000.0}', done],
+    ['nothing, written as null', 'locks', '{"names": ["C"], "leaseMs": null, "waitMs": null}', done],
     [
       'too large for a number',
       'locks',
@@ -235,7 +235,8 @@ await t.test('a session lives for as long as its request waits', async (t) => {
     place.ask(path, { method: 'POST', headers: { ...sent(), ...more }, body: JSON.stringify(body) })
   const ttlMs = 66_000
   const waiter = await open('one-thread', { ttlMs })
-  t.match(await post('/v1/locks', { names: ['L'] }), done)
+  const held = await post('/v1/locks', { names: ['L'] })
+  t.match(held, done)
   t.intercept(globalThis, 'setInterval', {
     value: (act: () => void, ms: number) => {
       if (ms === ttlMs / 3) signs.push(act)
@@ -247,7 +248,7 @@ await t.test('a session lives for as long as its request waits', async (t) => {
   while ((await queued()) === 0) await new Promise((resolve) => setTimeout(resolve, 10))
   t.equal(signs.length, 1)
   signs[0]!()
-  await post('/v1/locks/release', { names: ['L'] })
+  await post('/v1/locks/release', { names: ['L'], token: held.body.token })
   const granted = await waiting
   t.match(granted, done)
   const safeMs = Number(granted.headers.get('tranca-safe-ms'))

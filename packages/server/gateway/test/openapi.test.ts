@@ -64,9 +64,20 @@ await t.test('the document has the fields that the operation has, and those that
   const lock = schemaOf('/v1/locks', 'post')
   t.match(lock, {
     required: ['names'],
-    properties: { names: {}, mode: {}, waitMs: {}, company: {}, leaseMs: {} },
+    properties: {
+      names: {},
+      mode: {},
+      waitMs: {},
+      company: {},
+      leaseMs: {},
+      call: {},
+      proofs: {},
+      hints: {},
+    },
   })
-  t.notOk('locks' in lock.properties || 'owner' in lock.properties)
+  for (const name of ['locks', 'owner', 'ownerless', 'ofTask', 'within', 'scoped', 'inside', 'unsure'])
+    t.notOk(name in lock.properties, name)
+  t.notMatch(JSON.stringify(schemaOf('/v1/bundles', 'post')), /ownerless/)
   const checkout: OperationName = 'license.checkout'
   const fields = operations[checkout].request.fields
     .map(({ name }) => name)

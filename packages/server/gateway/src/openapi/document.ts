@@ -4,7 +4,7 @@ import { toJson } from '../routes/fields.ts'
 import { operationRoutes } from '../routes/reads.ts'
 import type { HttpFields, JsonSchema } from '../routes/reads-of.ts'
 import { writeReservation } from '../routes/reservation.ts'
-import { fieldSchema, objectOf } from './json-schema.ts'
+import { fieldSchema, listedFields, objectOf } from './json-schema.ts'
 import { ownPaths } from './own-paths.ts'
 
 type Json = Readonly<Record<string, unknown>>
@@ -97,7 +97,8 @@ const parameters = {
     name: 'Tranca-Owner',
     in: 'header',
     required: false,
-    description: 'User or thread of the program, for example `maria@4711`.',
+    description:
+      'User or thread of the program, for example `maria@4711`. Without it, each request for a lock is a holder of its own, and only its `token` releases the lock.',
     schema: { type: 'string', default: 'main' },
   },
 }
@@ -166,7 +167,7 @@ function commandOf({ path, op, reads }: Route, operationId: string): Json {
   }
   const { owner: _owner, ...asJson } = toJson(example) as Record<string, unknown>
   const shown = reads?.example ?? (inPath.length > 0 || reads !== undefined ? undefined : asJson)
-  const body = others.filter(({ name }) => name !== 'owner')
+  const body = listedFields(op, others).filter(({ name }) => name !== 'owner')
   const refs = ['Key', 'Session', ...(hasOwner ? ['Owner'] : [])]
   return {
     operationId,

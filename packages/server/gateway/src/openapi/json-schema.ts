@@ -41,7 +41,7 @@ export function schemaOf(node: SchemaNode): JsonSchema {
     case 'choice':
       return {
         oneOf: node.variants.map(({ name, fields }) => {
-          const { properties, required = [] } = objectOf(fields)
+          const { properties, required = [] } = objectOf(listedFields(name, fields))
           return {
             type: 'object',
             properties: { op: { const: name }, ...properties },
@@ -50,6 +50,14 @@ export function schemaOf(node: SchemaNode): JsonSchema {
         }),
       }
   }
+}
+
+/** The fields of `lock.acquire` that only the gateway itself and the libraries of 0.6.0 send. */
+const unlisted: ReadonlySet<string> = new Set(['ownerless', 'ofTask', 'within', 'scoped', 'inside', 'unsure'])
+
+/** Returns those fields of an operation that the document teaches. */
+export function listedFields(op: string, fields: readonly FieldNode[]): readonly FieldNode[] {
+  return op === 'lock.acquire' ? fields.filter(({ name }) => !unlisted.has(name)) : fields
 }
 
 type ObjectSchema = {

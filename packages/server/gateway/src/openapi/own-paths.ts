@@ -66,7 +66,7 @@ const holding = object(
     owner: text('Default: `Tranca-Owner`.'),
     name: text('Of a lock, a semaphore or a code.'),
     ...place,
-    token: whole('The latest token that the owner got for the lock. A later grant does not count.'),
+    token: whole('The token with which the lock was granted. The grant of another request does not count.'),
     permits: whole('The owner must have at least so many. Default: 1.'),
     grant: whole('Of a license.'),
     reservation: text('Of a number.'),

@@ -96,12 +96,39 @@ export async function findLost(holder: Holder, holdings: readonly Holding[]): Pr
         part.map((_, at) => [new RegExp(`^held\\[${at}\\]`), `holdings[${from + at}]`]),
       )(error)
     })
+    const ofCalls = await heldByCalls(holder, part.filter(hasToken))
     await forEachConcurrently([...part.entries()], async ([at, holding]) => {
+      if (ofCalls.has(holding)) return
       const isLost = answer.lost!.includes(at)
       if (isConclusive(holding, isLost) ? isLost : !(await isHeld(holder, holding))) lost.push(from + at)
     })
   }
   return lost.sort((a, b) => a - b)
+}
+
+type LockWithToken = Extract<Holding, { kind: 'lock' }> & { readonly token: number }
+
+function hasToken(holding: Holding): holding is LockWithToken {
+  return holding.kind === 'lock' && holding.token !== undefined
+}
+
+/** Returns those of the locks that a call holds under exactly their token. A re-entrant lock is never among them. */
+async function heldByCalls(
+  { admin, session }: Holder,
+  locks: readonly LockWithToken[],
+): Promise<Set<Holding>> {
+  const found = new Set<Holding>()
+  const pageSize = wireLimits.heldAskedMax / 2
+  for (let from = 0; from < locks.length; from += pageSize) {
+    const part = locks.slice(from, from + pageSize)
+    // A leader of 0.6.0 ignores the token. It shows that by also confirming a token that was never issued.
+    const held = part.flatMap((lock) =>
+      [lock.token, Number.MAX_SAFE_INTEGER].map((id) => ({ ...onWire(lock), id })),
+    )
+    const lost = new Set((await admin.request({ op: 'session.get', session, held })).lost)
+    for (const [at, lock] of part.entries()) if (!lost.has(2 * at) && lost.has(2 * at + 1)) found.add(lock)
+  }
+  return found
 }
 
 function onWire(holding: Holding) {
@@ -133,14 +160,19 @@ async function isHeld(holder: Holder, holding: Holding): Promise<boolean> {
   }
 }
 
-async function lookUp({ admin, namespace, session }: Holder, holding: Holding): Promise<boolean> {
+async function lookUp(holder: Holder, holding: Holding): Promise<boolean> {
+  const { admin, namespace, session } = holder
   const isOwn = (hold: { session?: number | undefined; owner?: string | undefined }) =>
     hold.session === session && hold.owner === holding.owner
   switch (holding.kind) {
     case 'lock': {
       const { name, token = Number.POSITIVE_INFINITY } = holding
       const { holders } = await admin.request({ op: 'lock.get', namespace, name, owner: holding.owner })
-      return holders.some((hold) => isOwn(hold) && (hold.firstToken ?? hold.token) <= token)
+      const older = holders.filter((hold) => isOwn(hold) && (hold.firstToken ?? hold.token) <= token)
+      if (older.some((hold) => token <= hold.token)) return true
+      // A re-entrant lock also answers to a later token, such as that of a bundle. The lock of another call does not.
+      const others = older.map((hold) => ({ ...holding, token: hold.token }))
+      return (await heldByCalls(holder, others)).size < others.length
     }
     case 'semaphore': {
       const { holders } = await admin.request({

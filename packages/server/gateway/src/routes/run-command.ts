@@ -76,10 +76,8 @@ export async function runCommand(
   if (given !== undefined && namespace !== undefined) {
     throw badField('namespace', namespace, expect('noNamespace'))
   }
-  // Requests without an owner may come from different users of one session, so each is a holder of its own.
-  const isOwnerless =
-    route.op === 'lock.acquire' && given !== undefined && exchange.header('tranca-owner') === undefined
-  let command = isOwnerless ? { ...asked, ownerless: true } : asked
+  let command =
+    given !== undefined && exchange.header('tranca-owner') === undefined ? asOwnerless(asked) : asked
   if (emergency !== undefined) {
     const answer = await emergency.answer({ caller, session: given, request, command })
     if ('own' in answer) {
@@ -207,6 +205,16 @@ function commandOf(exchange: Exchange, parameters: Parameters, route: CommandRou
     return { op: route.op, ...fromJson(operations[route.op].request.fields, shaped) }
   const owner = ownerOf(exchange)
   return { op: route.op, ...fromJson(besideOwner, shaped), owner }
+}
+
+/**
+ * Makes each lock of a command a holder of its own. Requests without an owner may come from different users of one
+ * session.
+ */
+function asOwnerless(command: Values): Values {
+  if (command.op === 'lock.acquire') return { ...command, ownerless: true }
+  if (command.op !== 'bundle' || !Array.isArray(command.parts)) return command
+  return { ...command, parts: command.parts.map(asOwnerless) }
 }
 
 export const ownerOf = (exchange: Exchange): string => exchange.textHeader('tranca-owner') ?? OWNER
