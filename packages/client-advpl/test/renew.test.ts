@@ -39,6 +39,8 @@ await t.test('a lease has the same key in every client', async (t) => {
   t.equal(await call('U_TrLeaseEnd', 'outra'), 'notHolder')
   t.equal(await other.lockLease('ação', { key: 'chave' }).release(), true)
   t.equal(await call('U_TrLeaseRenew', 60, 'chave'), 'notHolder')
+  const daily = async () => (await ana.run('U_TrLease', 'daily', 7_200)) || ana.run('U_TrCode')
+  t.strictSame([await daily(), await daily()], [true, 'held'], 'without a key, each call is a new holder')
   await other.lockLease('ação', { key: 'outra' }).acquire(3_600_000)
   t.equal(await call('U_TrLeaseEnd', 'outra'), true)
   t.equal(await call('U_TrLease', 7_200, 'chave'), true)
