@@ -314,7 +314,7 @@ namespace Tranca
             if (answer.IsSuccessStatusCode) return said;
             var refusal = new RefusedException(said);
             if (!request.IsTooNewFor(refusal)) throw refusal;
-            throw RefusedException.Local("levelTooLow", "The gateway is older than 0.6.0: upgrade the members and their gateways first.");
+            throw RefusedException.Local("levelTooLow", "The gateway is older than this library.");
         }
 
         internal SessionLostException LoseBySilence()

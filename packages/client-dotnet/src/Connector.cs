@@ -2,8 +2,10 @@ using System;
 using System.Collections.Generic;
 using System.Data.Common;
 using System.Linq;
+using System.Text;
 using System.Threading;
 using System.Threading.Tasks;
+using static System.FormattableString;
 
 namespace Tranca
 {
@@ -17,9 +19,11 @@ namespace Tranca
     /// </code></example>
     public sealed partial class Connector : IDisposable
     {
+        private const int UserSizeMax = 200;
+
         private readonly Sessions sessions;
         private readonly string @namespace;
-        private readonly TaskLocker locker;
+        private long callCount;
 
         /// <param name="gateways">Addresses of one or several nodes, with commas between them.</param>
         /// <param name="namespace">Names of locks and sequences are apart in each namespace.</param>
@@ -28,7 +32,6 @@ namespace Tranca
         {
             this.@namespace = @namespace;
             sessions = new Sessions(gateways, @namespace, options ?? new ClientOptions(), () => Lost?.Invoke(this, EventArgs.Empty));
-            locker = new TaskLocker(sessions);
         }
 
         /// <summary>Raised for each lost session, from a thread of its own. The connector opens a new one.</summary>
@@ -53,42 +56,45 @@ namespace Tranca
         }
 
         /// <summary>
-        /// Runs the work under a lock, and returns the work's result. Every other task waits, also in this process. Only
-        /// calls that are nested in the work get the lock again. If the lock was lost meanwhile, the call throws after the work.
+        /// Runs the work under a lock, and returns the work's result. Every other call waits, also in this process. If the
+        /// lock was lost meanwhile, the call throws after the work.
         /// </summary>
         /// <param name="name">The name of the lock. <see cref="Tranca.Owner.Scoped"/> makes a name for one company and branch.</param>
         /// <param name="work">The work. Put a database transaction inside it, so that the next holder sees the committed rows.</param>
-        /// <param name="user">The user whom the monitor shows as the holder. A nested call keeps the user of the outer call.</param>
+        /// <param name="user">The user whom the monitor shows as the holder.</param>
         /// <param name="wait">After this time the call is refused with <c>timeout</c>; with zero, at once with <c>held</c>. Null: no limit.</param>
-        /// <param name="shared">If true, other shared holders work at the same time. A nested exclusive call is refused with <c>upgrade</c>.</param>
+        /// <param name="shared">If true, other shared holders work at the same time.</param>
         /// <param name="cancellationToken">Cancels the wait for the lock, and not the work.</param>
+        /// <param name="within">The enclosing lock, whose names the call gets again: see <see cref="LockOptions.Within"/>.</param>
+        /// <param name="guardsRows">False permits the call inside a transaction: see <see cref="LockOptions.GuardsRows"/>.</param>
         public Task<T> WithLockAsync<T>(
             string name, Func<LockScope, Task<T>> work, string user = null, TimeSpan? wait = null, bool shared = false,
-            CancellationToken cancellationToken = default(CancellationToken))
+            CancellationToken cancellationToken = default(CancellationToken), LockScope within = null, bool guardsRows = true)
         {
-            return WithLockAsync(new[] { name }, work, user, wait, shared, cancellationToken);
+            return WithLockAsync(new[] { name }, work, user, wait, shared, cancellationToken, within, guardsRows);
         }
 
         /// <summary>Runs a function that returns no result while holding a lock.</summary>
         public Task WithLockAsync(
             string name, Func<LockScope, Task> work, string user = null, TimeSpan? wait = null, bool shared = false,
-            CancellationToken cancellationToken = default(CancellationToken))
+            CancellationToken cancellationToken = default(CancellationToken), LockScope within = null, bool guardsRows = true)
         {
-            return WithLockAsync(new[] { name }, work, user, wait, shared, cancellationToken);
+            return WithLockAsync(new[] { name }, work, user, wait, shared, cancellationToken, within, guardsRows);
         }
 
         /// <summary>Runs the work under several locks, which it takes all at once. An empty list locks nothing.</summary>
         public Task<T> WithLockAsync<T>(
             IEnumerable<string> names, Func<LockScope, Task<T>> work, string user = null, TimeSpan? wait = null, bool shared = false,
-            CancellationToken cancellationToken = default(CancellationToken))
+            CancellationToken cancellationToken = default(CancellationToken), LockScope within = null, bool guardsRows = true)
         {
-            return RunLockedAsync(names, work, user, wait, shared, cancellationToken);
+            var options = new LockOptions { Wait = wait ?? Timeout.InfiniteTimeSpan, Shared = shared, Within = within, GuardsRows = guardsRows };
+            return RunLockedAsync(names, work, user, options, cancellationToken);
         }
 
         /// <summary>Runs a function that returns no result while holding several locks.</summary>
         public Task WithLockAsync(
             IEnumerable<string> names, Func<LockScope, Task> work, string user = null, TimeSpan? wait = null, bool shared = false,
-            CancellationToken cancellationToken = default(CancellationToken))
+            CancellationToken cancellationToken = default(CancellationToken), LockScope within = null, bool guardsRows = true)
         {
             if (work == null) throw new ArgumentNullException(nameof(work));
             Func<LockScope, Task<bool>> withResult = async scope =>
@@ -96,7 +102,7 @@ namespace Tranca
                 await work(scope).ConfigureAwait(false);
                 return true;
             };
-            return RunLockedAsync(names, withResult, user, wait, shared, cancellationToken);
+            return WithLockAsync(names, withResult, user, wait, shared, cancellationToken, within, guardsRows);
         }
 
         /// <summary>A user or a thread. Each of its calls uses the session of that moment.</summary>
@@ -108,7 +114,7 @@ namespace Tranca
         /// <summary>As that of <see cref="Client"/>.</summary>
         public LockLease LockLease(params string[] names)
         {
-            return new LockLease(sessions, @namespace, names, Guid.NewGuid().ToString());
+            return new LockLease(sessions, @namespace, names, null);
         }
 
         /// <summary>As that of <see cref="Client"/>. It needs no cluster to open, and settles numbers until the connector is closed.</summary>
@@ -155,21 +161,27 @@ namespace Tranca
         /// the call is refused with <c>emergencyOnly</c>.
         /// </summary>
         private async Task<T> RunLockedAsync<T>(
-            IEnumerable<string> names, Func<LockScope, Task<T>> work, string user, TimeSpan? wait, bool shared, CancellationToken cancellation)
+            IEnumerable<string> names, Func<LockScope, Task<T>> work, string user, LockOptions options, CancellationToken cancellation)
         {
             var wanted = (names ?? throw new ArgumentNullException(nameof(names))).ToArray();
             if (work == null) throw new ArgumentNullException(nameof(work));
+            if (Encoding.UTF8.GetByteCount(user ?? "") > UserSizeMax)
+            {
+                throw new ArgumentException("user: '" + user + "', expected at most " + UserSizeMax + " bytes");
+            }
+            // With an owner of its own, the lock is not released together with an owner that has the user's name.
+            var owner = new Owner(sessions, Invariant($"{user} (task {Interlocked.Increment(ref callCount)})").TrimStart(' ')) { IsSingleUse = true };
             var hasBegun = false;
-            Func<LockScope, Task<T>> begin = scope =>
+            Func<Held, Task<T>> begin = held =>
             {
                 hasBegun = true;
-                return work(scope);
+                return work(held);
             };
             try
             {
                 if (wanted.Length == 0 || !sessions.IsEmergency)
                 {
-                    return await locker.RunAsync(wanted, begin, user, wait, shared, cancellation).ConfigureAwait(false);
+                    return await owner.RunBlockAsync(options, wanted, begin, cancellation).ConfigureAwait(false);
                 }
             }
             catch (TrancaException error) when (error.Code == "unreachable" && !hasBegun && sessions.IsEmergency)

@@ -23,6 +23,8 @@ namespace Tranca
     {
         private readonly Settler settler;
         private readonly NumberTable table;
+        /// <summary>The locks inside which the number was drawn. A framework may verify it in another async context.</summary>
+        private readonly Enclosing around = Enclosing.Current;
         private volatile Settlement settlement;
         private volatile bool isUncommitted;
         /// <summary>The transaction has ended early, perhaps by a COMMIT that the library did not see.</summary>
@@ -99,8 +101,16 @@ namespace Tranca
         /// Call it just before the COMMIT of a transaction that the library has not begun. If it throws, roll back. On SQLite, on
         /// MySQL, and on MariaDB with autocommit off, do not call it for a number that a savepoint has undone: it can throw then.
         /// </summary>
-        /// <exception cref="TrancaException"><c>transactionLost</c>: the transaction of the draw has ended or failed.</exception>
+        /// <exception cref="TrancaException">
+        /// <c>transactionLost</c>: the transaction of the draw has ended or failed. <c>notHolder</c>: an enclosing lock is lost.
+        /// </exception>
         public async Task VerifyAsync()
+        {
+            await VerifyTransactionAsync().ConfigureAwait(false);
+            around.ThrowIfLockLost();
+        }
+
+        private async Task VerifyTransactionAsync()
         {
             try
             {

@@ -31,6 +31,9 @@ namespace Tranca
 
         internal bool IsOpen => !isClosed;
 
+        /// <summary>The locks inside which the library has first seen the transaction.</summary>
+        internal Enclosing Around { get; } = Enclosing.Current;
+
         internal Draws(NumberTable table, Settler settler, DbTransaction transaction)
         {
             this.table = table;
@@ -78,6 +81,7 @@ namespace Tranca
                     throw new ArgumentException(
                         "transaction: it is null or has ended, expected an open transaction", Mistake.NotInTransaction());
                 }
+                Around.ThrowIfLockLost();
                 sql = new Sql(connection, transaction);
                 var held = ReadsEpoch && table.Dialect.Detect != "" ? new HeldConnection(connection, transaction) : null;
                 await settler.WaitForReturnsAsync(sequence).ConfigureAwait(false);

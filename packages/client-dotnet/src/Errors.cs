@@ -37,7 +37,7 @@ namespace Tranca
         public string Ticket => (string)Problem["ticket"];
 
         internal RefusedException(JObject problem)
-            : base((string)problem["type"] ?? "unknown", (string)problem["detail"] ?? problem.ToString())
+            : base((string)problem["type"] ?? "unknown", ((string)problem["detail"] ?? problem.ToString()) + AdviceOf(problem))
         {
             Problem = problem;
         }
@@ -46,6 +46,17 @@ namespace Tranca
         internal static RefusedException Local(string code, string detail)
         {
             return new RefusedException(new JObject { ["type"] = code, ["detail"] = detail });
+        }
+
+        /// <summary>Returns the sentences that tell a developer how to cure the refusal, if it needs a change of the program.</summary>
+        private static string AdviceOf(JObject problem)
+        {
+            var code = (string)problem["type"];
+            if (code == "levelTooLow") return " Upgrade all members and their gateways first. An administrator begins with: tranca upgrade check";
+            if ((bool?)problem["hinted"] != true) return "";
+            return (code == "deadlock" ? " The cycle is only assumed" : " The holder may be the caller itself")
+                + ", because this call began inside a lock, or its owner holds one. If the call is part of that lock's work, pass"
+                + " within: held. If not, pass within: LockScope.None. In LockOptions, the property is Within.";
         }
     }
 

@@ -46,12 +46,8 @@ namespace Tranca
             };
         }
 
-        /// <summary>
-        /// <paramref name="undo"/> makes the request that gives a result back. After a cancellation, <paramref name="onAbandon"/>
-        /// gets the task that does so.
-        /// </summary>
-        internal async Task<JObject> TakeAsync(Request request, Func<JObject, Request> undo, CancellationToken cancellation,
-            Action<Task> onAbandon)
+        /// <summary><paramref name="undo"/> makes the request that gives a result back.</summary>
+        internal async Task<JObject> TakeAsync(Request request, Func<JObject, Request> undo, CancellationToken cancellation)
         {
             caller.Outage?.ThrowIfDown(caller);
             await WaitAsync(Volatile.Read(ref releases), cancellation).ConfigureAwait(false);
@@ -63,8 +59,7 @@ namespace Tranca
             }
             catch
             {
-                var abandoning = Quietly(AbandonAsync(request, answer, undo));
-                onAbandon?.Invoke(abandoning);
+                _ = Quietly(AbandonAsync(request, answer, undo));
                 throw;
             }
             return await answer.ConfigureAwait(false);
@@ -95,7 +90,7 @@ namespace Tranca
         /// <summary>The names of which the answer says that the owner had nothing before.</summary>
         private static IEnumerable<string> FreshOf(Holding holding, JObject asked, JObject result)
         {
-            if (holding.Kind == "lock")
+            if (holding.Kind == "lock" && !holding.IsOfCall)
             {
                 return asked["locks"].Where((one, at) => (int?)result["counts"]?[at] == 1).Select(one => (string)one["name"]);
             }

@@ -1,5 +1,4 @@
 using System;
-using System.Collections.Generic;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
@@ -12,8 +11,8 @@ namespace Tranca
     {
         private readonly Owner owner;
         /// <summary>
-        /// The session's object that releases this grant. Null for the lock of an empty list of names, which needs no
-        /// session.
+        /// The session's object that releases this grant. Null for a lock that has made no request, because its names are
+        /// borrowed or it has none.
         /// </summary>
         private readonly Grants grants;
         private readonly Holding holding;
@@ -27,26 +26,27 @@ namespace Tranca
         private Task releasing;
 
         /// <summary>Larger than all earlier ones: store it with the data that is protected, and refuse smaller ones there.</summary>
-        public long Token { get; }
+        public long Token => Used.Max(held => held.OwnToken);
 
         /// <summary>The whole answer of the cluster.</summary>
         public JObject Result { get; }
 
         /// <summary>False once it is given back or lost, and while the session is not sure, as after a sleep of the machine.</summary>
-        public bool IsHeld => grants?.Holdings.IsHeld(holding) ?? holding.IsOpen;
+        public bool IsHeld => IsOpen && Used.All(held => held.grants?.Holdings.IsHeld(held.holding) ?? true);
 
         /// <summary>Canceled at once when it is lost, not when it is given back. Pass it to the work.</summary>
-        public CancellationToken Lost => grants?.Holdings.TokenOf(holding) ?? CancellationToken.None;
+        public CancellationToken Lost => lenders.Length == 0 ? OwnLost : JoinedLost();
 
         /// <summary>
         /// <c>forced</c>, <c>idle</c>, <c>excluded</c>, <c>expired</c>, <c>ownerReleased</c>, <c>sessionLost</c>, <c>closed</c>
         /// or <c>unknown</c>. Null: it is not lost.
         /// </summary>
-        public string LossReason => holding.LossReason;
+        public string LossReason => Used.Select(held => held.holding.LossReason).FirstOrDefault(reason => reason != null);
 
-        internal Holding Holding => holding;
+        /// <summary>The token of this lock's own request, or 0 if it has made none.</summary>
+        internal long OwnToken => holding.Token;
 
-        internal IEnumerable<string> Names => holding.Entries.Keys;
+        private CancellationToken OwnLost => grants?.Holdings.TokenOf(holding) ?? CancellationToken.None;
 
         /// <summary><paramref name="operation"/> has asked for it with the fields <paramref name="asked"/>.</summary>
         internal Held(Owner owner, Grants grants, Holding holding, string operation, JObject asked, JObject result)
@@ -56,27 +56,33 @@ namespace Tranca
             this.holding = holding;
             this.operation = operation;
             Result = result;
-            Token = (long?)result["token"] ?? 0;
             fields = Undo.FieldsOf(operation, asked, result);
+            isShared = (string)fields["mode"] == "shared";
         }
 
-        /// <summary>Returns the lock of an empty list of names. It holds nothing, and sends no request.</summary>
+        /// <summary>Returns a lock without names of its own. It sends no request.</summary>
         internal static Held Nothing(Owner owner)
         {
             var asked = new JObject { ["locks"] = new JArray() };
             var result = new JObject { ["token"] = 0, ["counts"] = new JArray() };
-            return new Held(owner, null, Holding.Of("lock.acquire", owner.Name, asked, result, 0), "lock.acquire", asked, result);
+            return new Held(owner, null, Holding.Of("lock.acquire", "", asked, result, 0), "lock.acquire", asked, result);
         }
 
         /// <summary>
-        /// An exclusive lock becomes shared: others read as well, and nobody gets in between. The name stays exclusive while the
-        /// owner has another exclusive lock on it.
+        /// An exclusive lock becomes shared: others read as well, and nobody gets in between. A re-entrant name stays exclusive
+        /// while the owner has another exclusive lock on it. The names of <see cref="LockOptions.Within"/> do not change.
         /// </summary>
         public Task DowngradeAsync()
         {
             if (operation != "lock.acquire") throw new InvalidOperationException("Only a lock can be downgraded.");
             if (grants == null) return Task.CompletedTask;
-            lock (fields) return downgrading = DowngradeAfterAsync(downgrading, holding.IsGivenBack);
+            lock (Nesting)
+            {
+                const string inUse = "A call within this lock still uses its names: wait for that call before the downgrade.";
+                if (IsOpen && users > 1) return Task.FromException(RefusedException.Local("invalid", inUse));
+                isShared |= IsOpen;
+            }
+            lock (fields) return downgrading = DowngradeAfterAsync(downgrading, !IsOpen);
         }
 
         /// <summary>A license is still in use: its idle time begins again.</summary>
@@ -94,7 +100,7 @@ namespace Tranca
         {
             lock (fields)
             {
-                if (releasing == null || releasing.IsFaulted) releasing = GiveBackAsync(false);
+                if (releasing == null || releasing.IsFaulted) releasing = LeaveAsync(false);
                 return releasing;
             }
         }
@@ -102,29 +108,21 @@ namespace Tranca
         /// <summary>As <see cref="ReleaseAsync"/>, on the calling thread.</summary>
         public void Dispose()
         {
-            GiveBackAsync(true).GetAwaiter().GetResult();
+            LeaveAsync(true).GetAwaiter().GetResult();
         }
 
-        internal bool IsOf(Owner other)
+        /// <summary>A lock without a request of its own belongs to every session.</summary>
+        internal bool IsOf(Grants session)
         {
-            return other.Name == owner.Name;
+            return grants == null || grants == session;
         }
 
-        internal bool IsOf(Owner other, string name)
+        /// <summary>Throws if this lock's own grant has been lost. The error is the one that a release would throw.</summary>
+        private void ThrowIfLost()
         {
-            return IsOf(other) && Has(name);
-        }
-
-        internal bool Has(string name)
-        {
-            return holding.Entries.ContainsKey(name);
-        }
-
-        /// <summary>Throws if the lock has been lost. The error is the one that a release of the lock would throw.</summary>
-        internal void ThrowIfLost()
-        {
-            if (LossReason == null) return;
-            throw grants.Holdings.EndError ?? RefusedException.Local("notHolder", "'" + Names.First() + "' was lost before: " + LossReason);
+            if (holding.LossReason == null) return;
+            throw grants.Holdings.EndError
+                ?? RefusedException.Local("notHolder", "'" + holding.Entries.Keys.First() + "' was lost before: " + holding.LossReason);
         }
 
         private async Task DowngradeAfterAsync(Task before, bool isGivenBack)
@@ -151,8 +149,7 @@ namespace Tranca
 
         private async Task GiveBackAsync(bool blocks)
         {
-            if (grants == null) holding.IsGivenBack = holding.IsReleased = true;
-            if (holding.IsReleased) return;
+            if (grants == null || holding.IsReleased) return;
             grants.Holdings.GiveBack(holding);
             try
             {
@@ -198,7 +195,7 @@ namespace Tranca
             isSplit = true;
             foreach (var name in holding.Entries.Keys.Where(name => hasOthers))
             {
-                var alone = Request.Operation("lock.release", owner.Name, new { names = new[] { name }, token = Token, mode = fields["mode"] });
+                var alone = Request.Operation("lock.release", owner.Name, new { names = new[] { name }, token = OwnToken, mode = fields["mode"] });
                 await TrySendAsync(alone, blocks).ConfigureAwait(false);
             }
             throw refusal;

@@ -12,13 +12,8 @@ namespace Tranca
         /// <summary>For each of its names, the entry with which the gateway is asked about it.</summary>
         internal readonly Dictionary<string, JObject> Entries = new Dictionary<string, JObject>();
         internal long Token;
-        /// <summary>A lock that re-entrant calls of its owner do not enter.</summary>
-        internal bool IsAlone;
-        /// <summary>
-        /// True if this lock was granted to a re-entrant lock call, and <see cref="Holdings.TryKeep"/> has found that the call
-        /// may keep the lock, and need not release it and wait again.
-        /// </summary>
-        internal bool IsReentrant;
+        /// <summary>True for a lock that one call holds, and false for a re-entrant lock, which its owner holds.</summary>
+        internal bool IsOfCall;
         /// <summary>
         /// True for semaphore permits that were granted while their owner had no other permits of the same semaphore.
         /// </summary>
@@ -42,7 +37,12 @@ namespace Tranca
             switch (holding.Kind)
             {
                 case "lock":
-                    foreach (var one in asked["locks"]) holding.Add("name", one["name"]);
+                    holding.IsOfCall = asked["call"] != null;
+                    foreach (var one in asked["locks"])
+                    {
+                        var entry = holding.Add("name", one["name"]);
+                        if (holding.IsOfCall) entry["token"] = holding.Token;
+                    }
                     break;
                 case "semaphore":
                     holding.Add("name", asked["name"])["permits"] = (int?)asked["permits"] ?? 1;

@@ -28,13 +28,18 @@ namespace Tranca
 
         private readonly ICaller caller;
         private readonly string @namespace;
-        private readonly string sessionKey;
+        private readonly bool isKeyGiven;
+        /// <summary>1 once an acquisition has used the first key.</summary>
+        private int isKeyUsed;
 
         /// <summary>The names, each once.</summary>
         public IReadOnlyList<string> Names { get; }
 
-        /// <summary>By default a new random one. With it and the names, another process renews or releases the lease.</summary>
-        public string Key { get; }
+        /// <summary>
+        /// With this key and the names, another process renews or releases the lease. Without <see cref="WithKey"/> it is random, and
+        /// changes with each later acquisition that succeeds.
+        /// </summary>
+        public string Key { get; private set; }
 
         /// <summary>The fencing token of the last acquisition or renewal by this object; 0 before.</summary>
         public long Token { get; private set; }
@@ -43,27 +48,24 @@ namespace Tranca
         {
             Names = names.Distinct().ToArray();
             if (Names.Count == 0) throw new ArgumentException("names: none is given, expected at least one");
-            if (string.IsNullOrEmpty(key)) throw new ArgumentException("key: it is null or empty, expected a text");
             this.caller = caller;
             this.@namespace = @namespace;
-            Key = key;
-            var identity = string.Join("\0", new[] { @namespace, key }.Concat(Names.OrderBy(name => name, StringComparer.Ordinal)));
-            using (var hash = SHA256.Create())
-            {
-                sessionKey = BitConverter.ToString(hash.ComputeHash(Encoding.UTF8.GetBytes(identity)), 0, KeySize).Replace("-", "");
-            }
+            isKeyGiven = key != null;
+            Key = key ?? Guid.NewGuid().ToString();
         }
 
         /// <summary>The same names with this key, which is any text. Objects with the same names and key are the same holder.</summary>
         public LockLease WithKey(string key)
         {
+            if (string.IsNullOrEmpty(key)) throw new ArgumentException("key: it is null or empty, expected a text");
             return new LockLease(caller, @namespace, Names, key);
         }
 
         /// <summary>
-        /// Takes all names or none, for <paramref name="duration"/> from the grant: at least 2 s, and at most 24 h. If this key has
-        /// the lease already, its time begins anew. Refused with <c>held</c>, or with <c>timeout</c> when the wait is over. After an
-        /// error that is no refusal, the lease may be held: <see cref="ReleaseAsync"/> ends it.
+        /// Takes all names or none, for <paramref name="duration"/> from the grant: at least 2 s, and at most 24 h. If a given key
+        /// has the lease already, its time begins anew. Without a given key, the call is a new holder, which also waits for an earlier
+        /// one of this object. Refused with <c>held</c>, or with <c>timeout</c> when the wait is over. After an error that is no
+        /// refusal, the lease may be held: <see cref="ReleaseAsync"/> ends it.
         /// </summary>
         public async Task AcquireAsync(
             TimeSpan duration, TimeSpan wait = default(TimeSpan), CancellationToken cancellationToken = default(CancellationToken))
@@ -72,15 +74,17 @@ namespace Tranca
             var locks = Names.Select(name => new { name, mode = "exclusive" }).ToArray();
             var limitMs = Owner.Ms(wait);
             var waited = Stopwatch.StartNew();
+            var key = isKeyGiven || Interlocked.Exchange(ref isKeyUsed, 1) == 0 ? Key : Guid.NewGuid().ToString();
             for (var tries = 1; ; tries++)
             {
-                var session = await BeginAsync(cancellationToken).ConfigureAwait(false);
+                var session = await BeginAsync(key, cancellationToken).ConfigureAwait(false);
                 var waitMs = Math.Min(limitMs, Math.Max(1, limitMs - waited.ElapsedMilliseconds));
                 try
                 {
                     // The gateway keeps the session alive while the request waits.
                     var request = Request.Operation("lock.acquire", Holder, new { locks, waitMs }).In(session);
                     await caller.SendAsync(request, cancellationToken).ConfigureAwait(false);
+                    Key = key;
                     // It is no longer canceled: the error would hide a lease of hours.
                     Token = await ProlongAsync(session, terms, CancellationToken.None).ConfigureAwait(false);
                     return;
@@ -114,7 +118,7 @@ namespace Tranca
         public async Task RenewAsync(TimeSpan duration, CancellationToken cancellationToken = default(CancellationToken))
         {
             var terms = TermsOf(duration > TimeSpan.Zero ? duration : TimeSpan.FromMilliseconds(1));
-            var session = await BeginAsync(cancellationToken).ConfigureAwait(false);
+            var session = await BeginAsync(Key, cancellationToken).ConfigureAwait(false);
             try
             {
                 Token = await ProlongAsync(session, terms, cancellationToken).ConfigureAwait(false);
@@ -128,7 +132,7 @@ namespace Tranca
         /// <summary>Frees what this key still holds. False if that was not every name. The lease of another key stays.</summary>
         public async Task<bool> ReleaseAsync(CancellationToken cancellationToken = default(CancellationToken))
         {
-            var session = await BeginAsync(cancellationToken).ConfigureAwait(false);
+            var session = await BeginAsync(Key, cancellationToken).ConfigureAwait(false);
             var wasHeld = true;
             try
             {
@@ -160,8 +164,14 @@ namespace Tranca
         }
 
         /// <summary>Finds the session of the lease, or opens it.</summary>
-        private async Task<string> BeginAsync(CancellationToken cancellation)
+        private async Task<string> BeginAsync(string key, CancellationToken cancellation)
         {
+            var identity = string.Join("\0", new[] { @namespace, key }.Concat(Names.OrderBy(name => name, StringComparer.Ordinal)));
+            string sessionKey;
+            using (var hash = SHA256.Create())
+            {
+                sessionKey = BitConverter.ToString(hash.ComputeHash(Encoding.UTF8.GetBytes(identity)), 0, KeySize).Replace("-", "");
+            }
             var asked = new { @namespace, client = Holder, type = "production", ttlMs = TtlMs, key = sessionKey };
             var request = new Request(HttpMethod.Post, "/v1/sessions", asked).In(null);
             return (string)(await caller.SendAsync(request, cancellation).ConfigureAwait(false))["session"];

@@ -1,34 +1,40 @@
 using System.Collections.Generic;
-using System.Linq;
 using System.Threading;
 
 namespace Tranca
 {
-    /// <summary>The locks under which the work of <c>Connector.WithLockAsync</c> runs. They are released when the work ends.</summary>
+    /// <summary>The lock under which the work of <c>Connector.WithLockAsync</c> runs. It is released when the work ends.</summary>
     public sealed class LockScope
     {
-        private readonly IReadOnlyList<Held> locks;
+        /// <summary>
+        /// As <see cref="LockOptions.Within"/>, says that the call has nothing to do with the locks and the transaction inside which it
+        /// has begun, nor with the other locks of its owner. Pass it in a job that a lock's work starts, and does not wait for.
+        /// </summary>
+        public static LockScope None { get; } = Held.Nothing(null);
 
-        internal LockScope(IReadOnlyList<string> names, IReadOnlyList<Held> locks, CancellationToken lost)
+        private LockScope(Held held)
         {
-            this.locks = locks;
-            Names = names;
-            Lost = lost;
+            Held = held;
         }
 
+        internal Held Held { get; }
+
         /// <summary>The locked names, each once.</summary>
-        public IReadOnlyList<string> Names { get; }
+        public IReadOnlyList<string> Names => Held.Names;
 
         /// <summary>The fencing token: store it with the protected data, and refuse smaller tokens there. 0 for an empty list of names.</summary>
-        public long Token => locks.Max(held => held.Token);
+        public long Token => Held.Token;
 
         /// <summary>
         /// True while all the locks are held. False once one is released or lost, and also while the client cannot be sure
         /// that its session is alive, as after the machine has slept.
         /// </summary>
-        public bool IsHeld => locks.All(held => held.IsHeld);
+        public bool IsHeld => Held.IsHeld;
 
         /// <summary>A token that is canceled as soon as one of the locks is lost during the work.</summary>
-        public CancellationToken Lost { get; }
+        public CancellationToken Lost => Held.Lost;
+
+        /// <summary>Lets a program pass the lock of an owner as <see cref="LockOptions.Within"/>.</summary>
+        public static implicit operator LockScope(Held held) => held == null ? null : new LockScope(held);
     }
 }

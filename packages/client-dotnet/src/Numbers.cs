@@ -31,8 +31,6 @@ namespace Tranca
         private readonly Settler settler;
         /// <summary>The transactions that this object has begun and will end, by their connections.</summary>
         private readonly IDictionary<DbConnection, Draws> running = new ConcurrentDictionary<DbConnection, Draws>();
-        /// <summary>The transaction whose work has made this call.</summary>
-        private readonly AsyncLocal<Draws> outer = new AsyncLocal<Draws>();
 
         internal Numbers(ICaller caller, Owner defaultOwner, NumberTable table, TableCheck check, Action<Exception> onError)
         {
@@ -49,11 +47,13 @@ namespace Tranca
         /// it settles the numbers that were drawn. If the COMMIT throws, <see cref="DrawnNumber.SettleAsync()"/> says whether it
         /// took effect.
         /// </summary>
-        /// <exception cref="TrancaException"><c>nestedTransaction</c>, <c>transactionLost</c>, <c>wrongDatabase</c>.</exception>
+        /// <exception cref="TrancaException">
+        /// <c>nestedTransaction</c>, <c>transactionLost</c>, <c>wrongDatabase</c>; <c>notHolder</c> if an enclosing lock is lost.
+        /// </exception>
         public async Task<T> TransactionAsync<T>(Func<DbTransaction, Draw, Task<T>> work, IsolationLevel? isolation = null)
         {
             // It would wait for a second connection while it holds one.
-            if (outer.Value?.IsOpen == true) throw Mistake.NestedTransaction();
+            if (Enclosing.Current.Transactions.Any(draws => running.Values.Contains(draws))) throw Mistake.NestedTransaction();
             using (var connection = await table.ConnectAsync().ConfigureAwait(false))
             {
                 return await RunAsync(connection, work, isolation, connection.Close).ConfigureAwait(false);
@@ -174,7 +174,8 @@ namespace Tranca
             DbConnection connection, Func<DbTransaction, Draw, Task<T>> work, IsolationLevel? isolation, Action giveBack)
         {
             var marked = new MarkedTransaction(table.Dialect, connection, isolation);
-            var draws = outer.Value = running[connection] = new Draws(table, settler, marked.Transaction);
+            var draws = running[connection] = new Draws(table, settler, marked.Transaction);
+            draws.Around.Enter(draws);
             Draw draw = (owner, sequence, width, company, branch) =>
                 draws.NextAsync(owner, Sequence.Of(sequence, width, company, branch), CancellationToken.None);
             var isCommitted = false;
@@ -189,6 +190,7 @@ namespace Tranca
                     await draws.CloseAsync().ConfigureAwait(false);
                     await VerifyAsync(marked, draws.Drawn.ToList()).ConfigureAwait(false);
                     foreach (var number in draws.Drawn) await number.LookAtRowAsync().ConfigureAwait(false);
+                    draws.Around.ThrowIfLockLost();
                 }
                 catch
                 {

@@ -1,5 +1,4 @@
 using System;
-using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 using Newtonsoft.Json.Linq;
@@ -35,18 +34,12 @@ namespace Tranca
             Name = name;
         }
 
-        /// <summary>
-        /// True if this owner (the name under which the cluster records locks) was created for one call of
-        /// <c>Connector.WithLockAsync</c> and the calls nested in it. Such an owner never takes a re-entrant lock.
-        /// </summary>
-        internal bool IsOfOneTask { get; set; }
-
         /// <summary>For requests that any session may send.</summary>
         private ICaller AnySession => (ICaller)sessions ?? caller;
 
         /// <summary>
-        /// Takes one lock or several, all or none, and waits until they are free. A repeated name counts once. An empty list
-        /// locks nothing.
+        /// Takes one lock or several, all or none, and waits until they are free. The lock excludes every other call, also those
+        /// of this owner. A repeated name counts once. An empty list locks nothing.
         /// </summary>
         public Task<Held> LockAsync(params string[] names)
         {
@@ -70,10 +63,10 @@ namespace Tranca
         /// <summary>The same, until it is canceled.</summary>
         public Task<Held> LockAsync(TimeSpan wait, CancellationToken cancellationToken, params string[] names)
         {
-            return LockAsync("exclusive", wait, names, cancellationToken);
+            return LockAsync(new LockOptions { Wait = wait }, cancellationToken, names);
         }
 
-        /// <summary>With <c>Reentrant = false</c>, one task at a time has the lock, also among the tasks of this owner.</summary>
+        /// <summary>Takes a lock with options, such as the enclosing lock.</summary>
         public Task<Held> LockAsync(LockOptions options, params string[] names)
         {
             return LockAsync(options, CancellationToken.None, names);
@@ -82,30 +75,22 @@ namespace Tranca
         /// <summary>The same, until it is canceled.</summary>
         public Task<Held> LockAsync(LockOptions options, CancellationToken cancellationToken, params string[] names)
         {
-            var form = options.Reentrant ? LockForm.Reentrant : LockForm.Alone;
-            return LockAsync(form, options.Mode, Ms(options.Wait), names, cancellationToken);
+            return TakeAsync("handle", options, names, Enclosing.Of(options), cancellationToken);
         }
 
         /// <summary>
-        /// Runs the work while holding the lock. Several tasks may share this owner, so the request tells the cluster which task
-        /// holds the lock. If another task of this owner then waits for a lock, the cluster does not mistake that wait for a
-        /// deadlock. The waiting task may still be refused with <c>deadlock</c> after 10 seconds or at its time limit, because the
-        /// holder might be waiting for that task.
+        /// Runs the work while holding the lock. A call inside the work gets the same names again only if it passes the lock as
+        /// <see cref="LockOptions.Within"/>. If the lock was lost meanwhile, the call throws after the work.
         /// </summary>
-        public async Task WithLockAsync(LockOptions options, Func<Held, Task> work, CancellationToken cancellationToken, params string[] names)
+        /// <exception cref="TrancaException"><c>lockInTransaction</c>: see <see cref="LockOptions.GuardsRows"/>.</exception>
+        public Task WithLockAsync(LockOptions options, Func<Held, Task> work, CancellationToken cancellationToken, params string[] names)
         {
-            var held = await LockForWorkAsync(options, names, cancellationToken);
-            try
+            Func<Held, Task<bool>> withResult = async held =>
             {
                 await work(held).ConfigureAwait(false);
-            }
-            catch
-            {
-                // The error of the work says more than that of the release.
-                await Grants.Quietly(held.ReleaseAsync()).ConfigureAwait(false);
-                throw;
-            }
-            await held.ReleaseAsync().ConfigureAwait(false);
+                return true;
+            };
+            return RunBlockAsync(options, names, withResult, cancellationToken);
         }
 
         /// <summary>Others may share it at the same time; nobody has it exclusively.</summary>
@@ -117,7 +102,7 @@ namespace Tranca
         /// <summary>The same, until it is canceled.</summary>
         public Task<Held> LockSharedAsync(TimeSpan wait, CancellationToken cancellationToken, params string[] names)
         {
-            return LockAsync("shared", wait, names, cancellationToken);
+            return LockAsync(new LockOptions { Wait = wait, Shared = true }, cancellationToken, names);
         }
 
         /// <summary>
@@ -127,29 +112,6 @@ namespace Tranca
         public static string Scoped(string name, string company, string branch = "")
         {
             return name + "@" + company.Trim(' ') + "/" + branch.Trim(' ');
-        }
-
-        private Task<Held> LockAsync(string mode, TimeSpan wait, string[] names, CancellationToken cancellation)
-        {
-            return LockAsync(LockForm.Reentrant, mode, Ms(wait), names, cancellation);
-        }
-
-        private JObject LockFields(LockForm form, string mode, long waitMs, string[] names, bool isScoped)
-        {
-            var fields = Json.From(new { locks = names.Select(name => new { name, mode }), waitMs });
-            if (form != LockForm.Reentrant) fields["ofTask"] = true;
-            isScoped |= form == LockForm.Chain;
-            if (isScoped) fields["scoped"] = true;
-            var within = TaskLocks.TokensOf(this);
-            if (within.Length > 0) fields["within"] = new JArray(within);
-            if (waitMs == 0) return fields;
-            var inside = TaskLocks.Names(names.Length);
-            if (!isScoped && inside.Length == 0) return fields;
-            fields["inside"] = new JArray(inside);
-            // `inside` lists the locks that this task holds, for the cluster's deadlock detection. `unsure` says that more locks
-            // may depend on this request: another task of this owner may hold a lock while it awaits this task.
-            if (!IsOfOneTask) fields["unsure"] = true;
-            return fields;
         }
 
         /// <summary>Permits of a semaphore, all or none. <paramref name="total"/> makes the semaphore if there is none.</summary>
@@ -226,13 +188,12 @@ namespace Tranca
             return CommandAsync(operation, "/v1/ops/" + operation, fields == null ? null : Json.From(fields), cancellationToken);
         }
 
-        private async Task<JObject> CommandAsync(
-            string operation, string path, JObject asked, CancellationToken cancellation, Action<Task> onAbandon = null)
+        private async Task<JObject> CommandAsync(string operation, string path, JObject asked, CancellationToken cancellation)
         {
             cancellation.ThrowIfCancellationRequested();
             if (sessions != null)
             {
-                return await InSessionAsync(live => live.CommandAsync(operation, path, asked, cancellation, onAbandon), cancellation, operation)
+                return await InSessionAsync(live => live.CommandAsync(operation, path, asked, cancellation), cancellation, operation)
                     .ConfigureAwait(false);
             }
             var request = Request.Command(path, Name, asked);
@@ -241,7 +202,7 @@ namespace Tranca
             if (operation == "code.releaseAll") holdings.GiveBackCodes(Name, null);
             if (!Undo.GivesBack(operation)) caller.Outage?.ThrowIfDown(caller);
             var answer = Undo.Exists(operation)
-                ? grants.TakeAsync(request, granted => Undo.Of(operation, Name, asked, granted), cancellation, onAbandon)
+                ? grants.TakeAsync(request, granted => Undo.Of(operation, Name, asked, granted), cancellation)
                 : caller.SendAsync(request);
             // A command that cannot be undone always waits for its answer, even in an outage. Let the outage detector watch
             // that answer anyway, so that later calls can fail fast.
@@ -249,18 +210,18 @@ namespace Tranca
             return await answer.ConfigureAwait(false);
         }
 
-        private async Task<Held> HoldAsync(string operation, object fields, CancellationToken cancellation, Action<Task> onAbandon = null)
+        private async Task<Held> HoldAsync(string operation, object fields, CancellationToken cancellation)
         {
             if (sessions != null)
             {
-                return await InSessionAsync(live => live.HoldAsync(operation, fields, cancellation, onAbandon), cancellation, operation)
+                return await InSessionAsync(live => live.HoldAsync(operation, fields, cancellation), cancellation, operation)
                     .ConfigureAwait(false);
             }
             var asked = Json.From(fields ?? new object());
             Func<Task<Held>> take = async () =>
             {
                 var watch = grants.Expect(operation, Name, asked);
-                var result = await CommandAsync(operation, "/v1/ops/" + operation, asked, cancellation, onAbandon).ConfigureAwait(false);
+                var result = await CommandAsync(operation, "/v1/ops/" + operation, asked, cancellation).ConfigureAwait(false);
                 return new Held(this, grants, watch(result), operation, asked, result);
             };
             return await (operation == "code.reserve" ? grants.Codes.RunAsync(Name, (string)asked["code"], take) : take()).ConfigureAwait(false);

@@ -20,8 +20,6 @@ namespace Tranca
         /// <summary>Each further number of one call adds this, for the time that its document takes.</summary>
         private const int DrawTtlEachMs = 10;
         private const int Page = 1000;
-        /// <summary>The queue of the chain whose document has made this call.</summary>
-        private static readonly AsyncLocal<Held> Chaining = new AsyncLocal<Held>();
 
         /// <summary>
         /// A number of a gapless sequence, without a database. The first one who asks defines its width. For a number in a table,
@@ -76,17 +74,18 @@ namespace Tranca
             return ChainAsync(Sequence.Of(sequence, width, company, branch), document);
         }
 
-        /// <summary>The same, for any counter and any definition. It can be canceled until the document begins.</summary>
-        public async Task<ReservedNumber> ChainAsync(
+        /// <summary>
+        /// The same, for any counter and any definition. It can be canceled until the document begins. <paramref name="within"/> is as
+        /// <see cref="LockOptions.Within"/>.
+        /// </summary>
+        public Task<ReservedNumber> ChainAsync(
             Sequence sequence, Func<ReservedNumber, Task<string>> document,
-            CancellationToken cancellationToken = default(CancellationToken))
+            CancellationToken cancellationToken = default(CancellationToken), LockScope within = null)
         {
             var queue = Scoped("sequence " + sequence.Name, sequence.Company, sequence.Branch);
-            // A document that asks for the next one would wait for itself. So it gets in, and the cluster refuses the number.
-            var outer = Chaining.Value;
-            var form = outer != null && outer.IsHeld && outer.IsOf(this, queue) ? LockForm.Reentrant : LockForm.Chain;
-            var turn = Chaining.Value = await LockAsync(form, "exclusive", -1, new[] { queue }, cancellationToken).ConfigureAwait(false);
-            try
+            // The lock guards the chain in the cluster, and no rows, so it is also right inside a transaction.
+            var options = new LockOptions { Within = within, GuardsRows = false };
+            return RunBlockAsync(options, new[] { queue }, async held =>
             {
                 // The next one in the queue must not come before an abandoned number is back. So this call is not canceled.
                 var number = await ReserveAsync(sequence).ConfigureAwait(false);
@@ -110,11 +109,7 @@ namespace Tranca
                 }
                 await number.LinkAsync(hash).ConfigureAwait(false);
                 return number;
-            }
-            finally
-            {
-                await turn.ReleaseAsync().ConfigureAwait(false);
-            }
+            }, cancellationToken);
         }
 
         /// <summary>A number that was reserved before, perhaps by a program that is gone.</summary>

@@ -44,13 +44,14 @@ namespace Tranca
         }
 
         /// <summary>
-        /// Returns true if the refusal shows that the gateway is older than 0.6.0: it has no seats, or does not know the field
-        /// <c>inside</c> of a lock request.
+        /// Returns true if the refusal shows that the gateway is older than this library: it has no seats, or does not know a
+        /// field of a lock request.
         /// </summary>
         internal bool IsTooNewFor(RefusedException refusal)
         {
             if (Path == "/v1/ops/seat.acquire" || Path == "/v1/ops/seat.release") return refusal.Code == "notFound";
-            return Path == "/v1/ops/lock.acquire" && (string)refusal.Problem["field"] == "inside"
+            var field = (string)refusal.Problem["field"];
+            return Path == "/v1/ops/lock.acquire" && (field == "call" || field == "proofs" || field == "hints")
                 && (string)refusal.Problem["expectation"]?["code"] == "field";
         }
 

@@ -160,7 +160,7 @@ internal static class Driver
         switch ((string)fields["kind"])
         {
             case "lock":
-                return await owner.LockAsync(new LockOptions { Wait = wait, Reentrant = (bool?)fields["reentrant"] ?? true },
+                return await owner.LockAsync(new LockOptions { Wait = wait, Reentrant = (bool?)fields["reentrant"] ?? false },
                     cancellation, name);
             case "semaphore":
                 return await owner.PermitsAsync(name, 1, 1, wait, cancellation);

@@ -32,10 +32,17 @@ internal static class Handles
         Console.WriteLine("renewed for no time: " + await tranca.LockLease("rest").TryAcquireAsync(Hour, TimeSpan.FromMinutes(1)) + " "
             + await CodeAsync(rest.RenewAsync(TimeSpan.Zero)));
 
+        var nightly = tranca.LockLease("nightly");
+        var runs = await Task.WhenAll(Enumerable.Range(0, 4).Select(_ => nightly.TryAcquireAsync(Hour)));
+        Console.WriteLine("one object, many runs: " + runs.Count(isFirst => isFirst) + " " + await nightly.TryAcquireAsync(Hour) + " "
+            + await nightly.WithKey(nightly.Key).TryAcquireAsync(Hour) + " " + await nightly.ReleaseAsync() + " "
+            + await nightly.TryAcquireAsync(Hour) + " " + await CodeAsync(nightly.RenewAsync(Hour)));
+
         var ana = tranca.Owner("ana");
         var eva = tranca.Owner("eva");
-        var outer = await ana.LockAsync("c");
-        var inner = await ana.LockAsync("c");
+        var reentrant = new LockOptions { Reentrant = true };
+        var outer = await ana.LockAsync(reentrant, "c");
+        var inner = await ana.LockAsync(reentrant, "c");
         await Task.WhenAll(inner.DowngradeAsync(), inner.DowngradeAsync());
         var before = await CodeAsync(eva.LockSharedAsync(TimeSpan.Zero, "c"));
         await outer.ReleaseAsync();
@@ -50,7 +57,7 @@ internal static class Handles
 
         var lines = Enumerable.Range(0, 3000).Select(at => "item " + at % 1500).ToArray();
         Func<Held, Task> work = async held => before = await CodeAsync(eva.LockAsync(TimeSpan.Zero, "item 1499"));
-        await ana.WithLockAsync(new LockOptions { Reentrant = false }, work, CancellationToken.None, lines);
+        await ana.WithLockAsync(new LockOptions(), work, CancellationToken.None, lines);
         Console.WriteLine("lines: " + before + " " + await CodeAsync(eva.LockAsync(TimeSpan.Zero, lines)));
         await tranca.CloseAsync();
     }

@@ -9,19 +9,19 @@ using Tranca;
 /// <summary>What the client kit does not ask of a holder: every line that it prints is compared.</summary>
 internal static class Holders
 {
-    private static readonly LockOptions Alone = new LockOptions { Reentrant = false };
-
     /// <summary>Arguments: gateway, namespace.</summary>
     private static async Task Main(string[] args)
     {
         var tranca = await Client.ConnectAsync(args[0], args[1]);
         var maria = tranca.Owner("maria");
+        var rui = tranca.Owner("rui");
         var ana = tranca.Owner("ana");
 
-        var chained = await Task.WhenAll(Enumerable.Range(0, 4).Select(_ => maria.ChainAsync("receipts", 6, DocumentAsync, "01")));
+        var chained = await Task.WhenAll(Enumerable.Range(0, 4).Select(_ => rui.ChainAsync("receipts", 6, DocumentAsync, "01")));
         Console.WriteLine("one owner's chain: " + string.Join(" ", chained.Select(number => number.Text).OrderBy(text => text)));
-        Func<ReservedNumber, Task<string>> inner = async number => (await maria.ChainAsync("receipts", 6, DocumentAsync, "01")).Text;
-        Console.WriteLine("a chain in its own document: " + await CodeAsync(maria.ChainAsync("receipts", 6, inner, "01")));
+        Func<ReservedNumber, Task<string>> inner = async number => (await rui.ChainAsync("receipts", 6, DocumentAsync, "01")).Text;
+        // It waits for the cluster's timer of 5 seconds, while the rest of this program runs.
+        var inItself = rui.ChainAsync("receipts", 6, inner, "01");
 
         var both = await maria.LockAsync("a", "b");
         await ana.RequestAsync("holding.forceRelease", new { kind = "lock", name = "a", reason = "it hangs" });
@@ -29,15 +29,16 @@ internal static class Holders
         Console.WriteLine("one of two is taken: " + await CodeAsync(both.ReleaseAsync()) + ", "
             + await CodeAsync(ana.LockAsync(TimeSpan.Zero, "b")));
 
-        var first = await maria.LockAsync(Alone, "c");
+        var first = await maria.LockAsync("c");
         var leaving = new CancellationTokenSource();
-        var left = maria.LockAsync(Alone, leaving.Token, "c");
-        var second = maria.LockAsync(Alone, "c");
-        var third = maria.LockAsync(Alone, "c");
+        var left = maria.LockAsync("c", leaving.Token);
         leaving.Cancel();
         await Task.WhenAny(left);
+        var second = maria.LockAsync("c");
         first.Dispose();
         var held = await second;
+        var third = maria.LockAsync("c");
+        while (!(await tranca.GetAsync("/v1/locks/c"))["queue"].Any()) await Task.Delay(20);
         await maria.ReleaseAllAsync();
         Console.WriteLine("turns: " + left.Status + ", " + held.LossReason + ", " + await CodeAsync(third));
 
@@ -45,23 +46,24 @@ internal static class Holders
         var holdsY = new TaskCompletionSource<bool>();
         var nested = await Task.WhenAll(NestAsync(maria, "x", holdsX, holdsY.Task, "y"), NestAsync(ana, "y", holdsY, holdsX.Task, "x"));
         Console.WriteLine("nested locks: " + string.Join(", ", nested.OrderBy(code => code)));
-        await Task.WhenAll(Task.Run(() => maria.LockAsync(Alone, "v")), Task.Run(() => ana.LockAsync(Alone, "w")));
-        var brief = new LockOptions { Reentrant = false, Wait = TimeSpan.FromMilliseconds(200) };
+        await Task.WhenAll(Task.Run(() => maria.LockAsync("v")), Task.Run(() => ana.LockAsync("w")));
+        var brief = new LockOptions { Wait = TimeSpan.FromMilliseconds(200) };
         var crossed = await Task.WhenAll(CodeAsync(maria.LockAsync(brief, "w")), CodeAsync(ana.LockAsync(brief, "v")));
         Console.WriteLine("one lock for each task: " + string.Join(", ", crossed));
 
         // The test lets the answer to the first request for this lock vanish.
         held = await ana.LockAsync(TimeSpan.FromMinutes(1), "silent");
         Console.WriteLine("after a silent connection: " + held.IsHeld);
+        Console.WriteLine("a chain in its own document: " + await CodeAsync(inItself) + ", " + inItself.Exception.InnerException.Message.Contains("only assumed"));
         Environment.Exit(0);
     }
 
     private static async Task<string> NestAsync(Owner owner, string outer, TaskCompletionSource<bool> holds, Task other, string inner)
     {
-        var held = await owner.LockAsync(Alone, outer);
+        var held = await owner.LockAsync(outer);
         holds.SetResult(true);
         await other;
-        var code = await CodeAsync(owner.LockAsync(Alone, inner));
+        var code = await CodeAsync(owner.LockAsync(new LockOptions { Within = held }, inner));
         await held.ReleaseAsync();
         return code;
     }

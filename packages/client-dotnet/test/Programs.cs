@@ -13,6 +13,8 @@ internal sealed class Programs
     private readonly ConcurrentDictionary<string, Connector> clients = new ConcurrentDictionary<string, Connector>();
     /// <summary>A <see cref="Held"/> or a <see cref="ReservedNumber"/>.</summary>
     private readonly ConcurrentDictionary<long, object> handles = new ConcurrentDictionary<long, object>();
+    /// <summary>The locks that a later request may pass as <c>within</c>.</summary>
+    private readonly ConcurrentDictionary<long, LockScope> locks = new ConcurrentDictionary<long, LockScope>();
     private readonly ConcurrentDictionary<long, CancellationTokenSource> cancelers = new ConcurrentDictionary<long, CancellationTokenSource>();
     private readonly ConcurrentDictionary<string, Inbox> tasks = new ConcurrentDictionary<string, Inbox>();
 
@@ -51,7 +53,7 @@ internal sealed class Programs
             else
             {
                 program = new Programs();
-                Answer(request, "ok", new { taskLocks = new[] { "exclusive" }, fixedOrder = true, forks = true });
+                Answer(request, "ok", new { fixedOrder = true, forks = true });
             }
         }
     }
@@ -157,6 +159,7 @@ internal sealed class Programs
                 }
                 var held = await TakeAsync(request, cancelers[id].Token);
                 handles[id] = held;
+                locks[id] = held;
                 Answer(request, "ok", new { token = held.Token });
                 if (!(bool)request["block"]) continue;
                 using (held)
@@ -180,22 +183,29 @@ internal sealed class Programs
     private Task WithLockAsync(JObject request, CancellationToken cancellation, Func<long, Task> work)
     {
         var names = Texts(request["names"]);
-        var shared = (string)request["mode"] == "shared";
-        if (request["owner"] == null)
+        var id = (long)request["handle"];
+        var options = OptionsOf(request);
+        Func<LockScope, Task> keep = scope => work((locks[id] = scope).Token);
+        if (request["owner"] != null)
         {
-            return clients[(string)request["client"]].WithLockAsync(names, scope => work(scope.Token), (string)request["user"], shared: shared);
+            return OwnerOf(request).WithLockAsync(options, held => keep((Held)(handles[id] = held)), cancellation, names);
         }
-        var wait = TimeSpan.FromMilliseconds((long)request["waitMs"]);
-        var options = new LockOptions { Wait = wait, Reentrant = (bool)request["reentrant"], Shared = shared };
-        Func<Held, Task> keep = held =>
-        {
-            handles[(long)request["handle"]] = held;
-            return work(held.Token);
-        };
-        return OwnerOf(request).WithLockAsync(options, keep, cancellation, names);
+        return clients[(string)request["client"]]
+            .WithLockAsync(names, keep, (string)request["user"], options.Wait, options.Shared, cancellation, options.Within);
     }
 
-    /// <summary>It is not async, so that a lock belongs to the calling method.</summary>
+    private LockOptions OptionsOf(JObject request)
+    {
+        var within = request["within"];
+        return new LockOptions
+        {
+            Wait = TimeSpan.FromMilliseconds((long?)request["waitMs"] ?? -1),
+            Shared = (string)request["mode"] == "shared",
+            Reentrant = (bool?)request["reentrant"] == true,
+            Within = within == null ? null : within.Type == JTokenType.Null ? LockScope.None : locks[(long)within],
+        };
+    }
+
     private Task<Held> TakeAsync(JObject request, CancellationToken cancellation)
     {
         var owner = OwnerOf(request);
@@ -204,9 +214,7 @@ internal sealed class Programs
         switch ((string)request["kind"])
         {
             case "lock":
-                var names = Texts(request["names"]);
-                if ((string)request["mode"] == "shared") return owner.LockSharedAsync(wait, cancellation, names);
-                return owner.LockAsync(new LockOptions { Wait = wait, Reentrant = (bool)request["reentrant"] }, cancellation, names);
+                return owner.LockAsync(OptionsOf(request), cancellation, Texts(request["names"]));
             case "code":
                 return owner.HoldCodeAsync(name, cancellation);
             case "permits":

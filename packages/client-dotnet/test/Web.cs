@@ -57,10 +57,8 @@ internal static class Web
         {
             await SeatsAsync(open(null));
             await InvoicesAsync(numbers);
-            await NestedLocksAsync();
             await CrossedLocksAsync();
             await QueuedLocksAsync();
-            await ReentrantCallAsync();
             await LatePermitsAsync(open);
             await RefusalsAsync(open);
             await OutageAsync(open);
@@ -95,39 +93,6 @@ internal static class Web
             await CodeAsync(post(transaction => numbers.DrawAsync(transaction, new Sequence("note") { Spec = new { width = 4 } }))));
     }
 
-    private static async Task NestedLocksAsync()
-    {
-        var outerEnded = NewSignal();
-        var innerMayEnd = NewSignal();
-        Task inner = null;
-        Task<string> late = null;
-        await one.WithLockAsync("a", async outer =>
-        {
-            var token = await one.WithLockAsync("a", scope => Task.FromResult(scope.Token));
-            var holder = (await RefusalAsync("a")).Problem["holders"][0]["owner"].ToString();
-            var sibling = one.WithLockAsync("b", scope => innerMayEnd.Task);
-            Print("nested", token == outer.Token, holder.StartsWith("ana (task "), await TryAsync(one, "b"));
-            inner = Task.WhenAll(sibling, one.WithLockAsync("a", scope => innerMayEnd.Task));
-            late = outerEnded.Task.ContinueWith(task => TryAsync(one, "a")).Unwrap();
-        }, user: "ana");
-        outerEnded.SetResult(true);
-        var whileInnerRuns = await late;
-        innerMayEnd.SetResult(true);
-        await inner;
-        Print("a nested call outlives the work", whileInnerRuns, await TryAsync(two, "a"));
-
-        var nested = "";
-        var ended = await CodeAsync(one.WithLockAsync("c", async scope =>
-        {
-            await two.Owner("admin").RequestAsync("holding.forceRelease", new { kind = "lock", name = "c", reason = "it hangs" });
-            await Task.WhenAny(Task.Delay(Timeout.Infinite, scope.Lost));
-            nested = scope.IsHeld + " " + await TryAsync(one, "c");
-        }));
-        Print("a lost lock", nested, ended);
-        Print("exclusive inside shared", await one.WithLockAsync("d", scope => TryAsync(one, "d"), shared: true));
-        Print("the work throws", await CodeAsync(one.WithLockAsync("d", scope => Task.FromException(new ArgumentException()))), await TryAsync(two, "d"));
-    }
-
     /// <summary>
     /// Tests a wait that looks like a deadlock and is none. Each of two servers has one owner. One task of that owner holds a
     /// lock, and another task waits for the other server's lock.
@@ -141,8 +106,7 @@ internal static class Web
         await UntilAsync(async () => await HoldersAsync("x") + await HoldersAsync("y") == 2);
         tasks.AddRange(new[] { hold(one, "y"), hold(two, "x") });
         await UntilAsync(async () => tasks.Any(task => task.IsCompleted) || await QueuedAsync("x") + await QueuedAsync("y") == 2);
-        // Ask for "x" from a third task of the second server, with a short time limit. The task that holds "y" might be awaiting
-        // this new task, which would be a real deadlock, and the cluster cannot rule that out.
+        // A third task of the second server asks for "x" with a short time limit.
         var brief = new LockOptions { Wait = TimeSpan.FromMilliseconds(50) };
         var ofWorker = await CodeAsync(two.Owner("app").WithLockAsync(brief, held => Task.CompletedTask, CancellationToken.None, "x"));
         mayEnd.SetResult(true);
@@ -156,44 +120,22 @@ internal static class Web
     /// </summary>
     private static async Task QueuedLocksAsync()
     {
-        var alone = new LockOptions { Reentrant = false, Wait = TimeSpan.FromMinutes(1) };
+        var options = new LockOptions { Wait = TimeSpan.FromMinutes(1) };
         var ana = one.Owner("ana");
         Func<Held, Task> nothing = held => Task.CompletedTask;
         var mayGoOn = NewSignal();
-        var first = ana.WithLockAsync(alone, async held =>
+        var first = ana.WithLockAsync(options, async held =>
         {
             await mayGoOn.Task;
-            await ana.WithLockAsync(alone, nothing, CancellationToken.None, "B");
+            await ana.WithLockAsync(options, nothing, CancellationToken.None, "B");
         }, CancellationToken.None, "A");
         await UntilAsync(async () => await HoldersAsync("A") == 1);
-        var list = one.Owner("bia").WithLockAsync(alone, nothing, CancellationToken.None, "A", "B");
+        var list = one.Owner("bia").WithLockAsync(options, nothing, CancellationToken.None, "A", "B");
         await UntilAsync(async () => await QueuedAsync("B") == 1);
-        var second = ana.WithLockAsync(alone, nothing, CancellationToken.None, "B");
+        var second = ana.WithLockAsync(options, nothing, CancellationToken.None, "B");
         await UntilAsync(async () => await QueuedAsync("B") == 2);
         mayGoOn.SetResult(true);
         Print("a fixed order", await CodeAsync(Task.WhenAll(first, list, second)));
-    }
-
-    /// <summary>
-    /// Tests that a re-entrant lock call stops waiting in the client's queue once its owner has the lock. The owner "ana" asks
-    /// for the lock C three times, and only the second call is not re-entrant. The third call waits behind the second, but only
-    /// until the first gets the lock.
-    /// </summary>
-    private static async Task ReentrantCallAsync()
-    {
-        var ana = one.Owner("ana");
-        var other = await one.Owner("bia").LockAsync("C");
-        _ = ana.LockAsync("C");
-        await UntilAsync(async () => await QueuedAsync("C") == 1);
-        // Eva takes the lock D, so that Ana's next call, which needs C and D, keeps waiting in the cluster.
-        await one.Owner("eva").LockAsync("D");
-        var second = ana.LockAsync(new LockOptions { Reentrant = false }, "C", "D");
-        await UntilAsync(async () => await QueuedAsync("D") == 1);
-        var third = ana.LockAsync(TimeSpan.FromMinutes(1), "C");
-        await other.ReleaseAsync();
-        Print("a re-entrant call in the client's queue", await CodeAsync(third), second.IsCompleted);
-        await ana.ReleaseAllAsync();
-        await Task.WhenAny(second);
     }
 
     /// <summary>
@@ -240,15 +182,17 @@ internal static class Web
                 Print("an outage", waited, next.IsCompleted ? "at once" : "waits", await CodeAsync(next));
             }
 
-            // Imitate an older gateway, which knows neither license seats nor the field `inside` of a lock request.
+            // Imitate an older gateway, which knows neither license seats nor the field `call` of a lock request.
             between.Answer = (path, body) =>
-                path.Contains("seat") ? Problem(404, "notFound") : body.Contains("\"inside\"") ? Problem(400, "invalid", "inside", "field") : null;
+                path.Contains("seat") ? Problem(404, "notFound") : body.Contains("\"call\"") ? Problem(400, "invalid", "call", "field") : null;
             await UntilAsync(() => Task.FromResult(fast.IsConnected));
-            Print("an older gateway", await CodeAsync(fast.WithLockAsync("e", Nothing)), await CodeAsync(fast.Seat(4000, "ana").AcquireAsync(Hour)));
+            var tooNew = fast.WithLockAsync("e", Nothing);
+            Print("an older gateway", await CodeAsync(tooNew), tooNew.Exception.InnerException.Message.EndsWith("tranca upgrade check"),
+                await CodeAsync(fast.Seat(4000, "ana").AcquireAsync(Hour)));
             between.Answer = null;
             var locks = new[] { new { name = "e" } };
-            Print("the program's own mistakes", await CodeAsync(fast.Owner("ana").RequestAsync("lock.acquire", new { locks, inside = 7 })),
-                await CodeAsync(fast.Owner("ana").RequestAsync("lock.acquire", new { locks, insid = 7 })),
+            Print("the program's own mistakes", await CodeAsync(fast.Owner("ana").RequestAsync("lock.acquire", new { locks, hints = 7 })),
+                await CodeAsync(fast.Owner("ana").RequestAsync("lock.acquire", new { locks, hint = 7 })),
                 await CodeAsync(fast.Owner("ana").RequestAsync("seat.take", new { })));
 
             between.Answer = (path, body) => path != "/v1/sessions" ? null : Problem(503, "busy", body.Contains("\"lease\"") ? "leases" : "sessions");
@@ -303,13 +247,6 @@ internal static class Web
     {
         var problem = Newtonsoft.Json.JsonConvert.SerializeObject(new { type, field, max = 7, expectation = new { code = expected } });
         return new HttpResponseMessage((HttpStatusCode)status) { Content = new StringContent(problem) };
-    }
-
-    private static async Task<RefusedException> RefusalAsync(string name)
-    {
-        var call = two.Owner("probe").LockAsync(TimeSpan.Zero, name);
-        await Task.WhenAny(call);
-        return (RefusedException)call.Exception.InnerException;
     }
 
     private static async Task<int> HoldersAsync(string name)

@@ -25,11 +25,18 @@ const mono: Compiler = {
   missing: hasMono ? undefined : 'mono-mcs and libnewtonsoft-json5.0-cil are not installed here',
   async compile(folder, sources) {
     copyFileSync(monoJson, join(folder, 'Newtonsoft.Json.dll'))
-    const json = ['-r:System.Net.Http.dll', '-r:System.Data.dll', '-r:Newtonsoft.Json.dll', `-lib:${folder}`]
+    const libraries = '-r:System.Net.Http.dll,System.Data.dll,System.Transactions.dll,Newtonsoft.Json.dll'
     const compile = (out: string, ...more: string[]) =>
-      run('mcs', ['-langversion:7.2', '-warnaserror', ...json, `-out:${join(folder, out)}`, ...more])
+      run('mcs', [
+        '-langversion:7.2',
+        '-warnaserror',
+        libraries,
+        `-lib:${folder}`,
+        `-out:${join(folder, out)}`,
+        ...more,
+      ])
     await compile('Tranca.dll', '-target:library', ...library)
-    await compile('Program.exe', '-r:Tranca.dll', '-r:System.Transactions.dll', '-main:Entry', ...sources)
+    await compile('Program.exe', '-r:Tranca.dll', '-main:Entry', ...sources)
     return ['mono', join(folder, 'Program.exe')]
   },
 }

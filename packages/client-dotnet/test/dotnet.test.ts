@@ -90,6 +90,7 @@ for (const { name, missing, compile } of compilers) {
       'Rush.cs',
       'Holders.cs',
       'Handles.cs',
+      'LockRules.cs',
       'Outage.cs',
       'Web.cs',
     ].map((source) => join(packageRoot, 'test', source))
@@ -118,20 +119,14 @@ for (const { name, missing, compile } of compilers) {
         'signed out: True False argument',
         'double clicks: 000000001',
         'draws: 000000002 000000001 001 002 000000003 definitionDiffers',
-        'nested: True True held',
-        'a nested call outlives the work: held ok',
-        'a lost lock: False notHolder notHolder',
-        'exclusive inside shared: upgrade',
-        'the work throws: argument ok',
         'one lock for each task: ok',
-        "a worker's time limit: deadlock",
+        "a worker's time limit: timeout",
         'a fixed order: ok',
-        "a re-entrant call in the client's queue: ok False",
         'late permits: False notHolder True noPermits',
         'no names, no session: True 0 True',
         'an outage: unreachable at once unreachable',
         'an outage: unreachable waits unreachable',
-        'an older gateway: levelTooLow levelTooLow',
+        'an older gateway: levelTooLow True levelTooLow',
         "the program's own mistakes: invalid invalid notFound",
         'too many: unreachable True',
         'too many leases: busy',
@@ -139,6 +134,31 @@ for (const { name, missing, compile } of compilers) {
         'an outage in a session: timeout unreachable unreachable at once unreachable',
         'the cluster is back: ok ok',
         'a lease across the outage: ok held',
+      ])
+    })
+
+    t.test('a lock has one holder, and guards the transaction inside it', async (t) => {
+      const printed = await say('LockRules', gateway.url, `rules-${randomUUID()}`, await createDatabase())
+      t.strictSame(printed.trim().split('\n'), [
+        'additions of one owner: 20',
+        'an inherited context: held+hint held ok',
+        'a handle of the owner: held+hint held held+hint',
+        're-entrant: ok held+hint held+hint',
+        'within: True True held ok',
+        'a nested call outlives the work: False held held ok',
+        'a cycle of proofs: deadlock ok',
+        'a wrong within: upgrade invalid argument ok',
+        'a downgrade: invalid ok upgrade ok',
+        'a lost lock: False notHolder notHolder notHolder',
+        'shared calls of one owner: True True False False True',
+        'the work throws: argument ok',
+        'in a transaction: lockInTransaction lockInTransaction lockInTransaction nestedTransaction',
+        'innocent in a transaction: ok ok ok ok ok ok',
+        'in a TransactionScope: lockInTransaction ok ok ok lockInTransaction ok',
+        'lost before the COMMIT: notHolder notHolder 0',
+        'lost before the draw: notHolder 0',
+        'lost before verify: notHolder',
+        'a job after the lock: 000000001 1',
       ])
     })
 
@@ -174,6 +194,7 @@ for (const { name, missing, compile } of compilers) {
         'of TypeScript: True',
         'a name was lost: False True',
         'renewed for no time: True notHolder',
+        'one object, many runs: 1 False True True True ok',
         'readers: held ok',
         'codes: codeHeld ok',
         'lines: held ok',
@@ -339,12 +360,12 @@ for (const { name, missing, compile } of compilers) {
       gateways.conduct = (arrived) => (arrived === asked()[0] ? { isSilent: true } : undefined)
       t.strictSame((await say('Holders', gateways.urls.join(), namespace)).trim().split('\n'), [
         "one owner's chain: 000001 000002 000003 000004",
-        'a chain in its own document: chainOpen',
         'one of two is taken: notHolder, done',
         'turns: Canceled, ownerReleased, canceled',
         'nested locks: deadlock, done',
         'one lock for each task: timeout, timeout',
         'after a silent connection: True',
+        'a chain in its own document: deadlock, True',
       ])
       t.equal(new Set(asked().map(({ key }) => key)).size, 1, 'asked again with its key')
     })

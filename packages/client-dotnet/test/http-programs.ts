@@ -138,7 +138,7 @@ class Program {
     const { owner, task, waitMs, names, mode, name, count, total, product, user, group, units, spec } = asked
     const [session, key] = [this.#sessionOf(asked.client), randomUUID()]
     const routes: Record<string, [string, string, object?]> = {
-      lock: ['POST', '/locks', { names, mode, waitMs }],
+      lock: ['POST', '/locks', { names, mode, waitMs, ...this.#nestingOf(asked, session) }],
       code: ['PUT', `/codes/${name}`],
       permits: ['POST', `/semaphores/${name}/acquire`, { permits: count, total, waitMs }],
       license: ['POST', '/licenses/checkout', { product, user, group, units, waitMs }],
@@ -162,6 +162,17 @@ class Program {
     this.#waits.set(asked.handle, { owner, cancel })
     if (waitMs === 0) await ended
     return { answer }
+  }
+
+  /** Returns the fields that say who holds a lock, and inside which locks it is asked for. */
+  #nestingOf({ task, block, reentrant }: Request, session: Session): Fields {
+    const isOpenLock = (handle: Handle) =>
+      handle.session === session && handle.asked.kind === 'lock' && handle.released === undefined
+    const around = (this.#blocks.get(task) ?? []).filter(isOpenLock)
+    return {
+      ...(!reentrant && { call: block ? 'block' : 'handle' }),
+      hints: around.map(({ got }) => got.token),
+    }
   }
 
   #release(handle: Handle, confirm: unknown): Promise<unknown> {
@@ -219,7 +230,7 @@ class Program {
       if (isLost || released !== undefined || session.end !== undefined) continue
       const { owner, names = [], name, count } = asked as Request & { names?: string[] }
       const holdings = {
-        lock: { kind: 'lock', name: names.at(-1) },
+        lock: { kind: 'lock', name: names.at(-1), token: got.token },
         code: { kind: 'code', name },
         permits: { kind: 'semaphore', name, permits: count },
         license: { kind: 'license', grant: got.grant },
@@ -242,7 +253,7 @@ let program = new Program()
 createInterface({ input: process.stdin }).on('line', (line) => {
   const request: Request = JSON.parse(line)
   if (request.op === 'begin') program = new Program()
-  const done = request.op === 'begin' ? Promise.resolve({ taskLocks: [] }) : program.perform(request)
+  const done = request.op === 'begin' ? Promise.resolve({}) : program.perform(request)
   void done
     .then(
       (ok) => ({ ok }),

@@ -61,7 +61,7 @@ print("done")`
       `using System; using System.Threading.Tasks; using Tranca; ${classes}`,
     )
     copyFileSync('/usr/lib/cli/Newtonsoft.Json-5.0/Newtonsoft.Json.dll', join(folder, 'Newtonsoft.Json.dll'))
-    const references = '-r:System.Net.Http.dll,System.Data.dll,Newtonsoft.Json.dll'
+    const references = '-r:System.Net.Http.dll,System.Data.dll,System.Transactions.dll,Newtonsoft.Json.dll'
     const library = `-recurse:${join(home, 'packages/client-dotnet/src/*.cs')}`
     await run('mcs', '-langversion:7.2', references, '-out:Example.exe', 'Example.cs', library)
     return ['mono', 'Example.exe']

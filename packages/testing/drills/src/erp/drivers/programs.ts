@@ -99,7 +99,9 @@ async function dotnetProgram({ folder, signal, build = root }: Workshop): Promis
   const out = join(folder, 'dotnet')
   mkdirSync(out)
   copyFileSync(JSON_FOR_MONO, join(out, 'Newtonsoft.Json.dll'))
-  const references = ['System.Net.Http.dll', 'System.Data.dll', JSON_FOR_MONO].map((name) => `-r:${name}`)
+  const references = ['System.Net.Http.dll', 'System.Data.dll', 'System.Transactions.dll', JSON_FOR_MONO].map(
+    (name) => `-r:${name}`,
+  )
   const files = [...filesIn(join(build, 'packages/client-dotnet/src')), join(sources, 'ErpDriver.cs')]
   const program = join(out, 'ErpDriver.exe')
   await compile(

@@ -1,0 +1,92 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using System.Threading;
+using System.Threading.Tasks;
+using Newtonsoft.Json.Linq;
+
+namespace Tranca
+{
+    // The requests for locks. Each call is a holder of its own, and waits in the cluster: see docs/lock-rules.md.
+
+    public sealed partial class Owner
+    {
+        private const int TokensMax = 64;
+        private const string Cures =
+            "SELECT ... FOR UPDATE, or pass guardsRows: false (in LockOptions, GuardsRows = false) if the lock guards no rows of this transaction";
+
+        /// <summary>True if the owner serves only one call, and so has no handles that could be a hint.</summary>
+        internal bool IsSingleUse { get; set; }
+
+        /// <summary>Runs the work while holding a lock, and always releases the lock afterwards.</summary>
+        internal async Task<T> RunBlockAsync<T>(LockOptions options, string[] names, Func<Held, Task<T>> work, CancellationToken cancellation)
+        {
+            var around = Enclosing.Of(options);
+            // No ConfigureAwait(false) here, so that the work runs in the caller's synchronization context.
+            var held = await TakeAsync("block", options, names, around, cancellation);
+            T result;
+            try
+            {
+                around.Enter(held);
+                result = await work(held).ConfigureAwait(false);
+            }
+            catch
+            {
+                // The error of the work says more than that of the release.
+                await Grants.Quietly(held.ReleaseAsync()).ConfigureAwait(false);
+                throw;
+            }
+            await held.ReleaseAsync().ConfigureAwait(false);
+            return result;
+        }
+
+        /// <summary>Takes the lock of a <c>block</c> or a <c>handle</c>. Names that the call's <c>Within</c> has need no request.</summary>
+        private async Task<Held> TakeAsync(string call, LockOptions options, string[] given, Enclosing around, CancellationToken cancellation)
+        {
+            var names = given.Distinct().ToArray();
+            if (names.Contains(null)) throw new ArgumentException("names: a name is null, expected a text");
+            cancellation.ThrowIfCancellationRequested();
+            var loan = Held.Borrow(options.Within?.Held, names, options.Shared);
+            try
+            {
+                if (call == "block" && options.GuardsRows && loan.Fresh.Length > 0 && around.IsInTransaction)
+                {
+                    throw Mistake.LockInTransaction(Cures);
+                }
+                if (names.Length == 0) return Held.Nothing(this).With(loan);
+                var fields = Json.From(new { locks = loan.Fresh.Select(name => new { name, mode = options.Mode }), waitMs = Ms(options.Wait) });
+                if (!options.Reentrant) fields["call"] = call;
+                // With this field, even if it is empty, the cluster takes the owner's handles as hints.
+                if (!IsSingleUse && options.Within != LockScope.None) fields["hints"] = new JArray();
+                var live = sessions == null ? this : await InSessionAsync(Task.FromResult, cancellation).ConfigureAwait(false);
+                return (await live.AskAsync(fields, loan, around, cancellation).ConfigureAwait(false)).With(loan);
+            }
+            catch
+            {
+                await Grants.Quietly(Held.Nothing(this).With(loan).ReleaseAsync()).ConfigureAwait(false);
+                throw;
+            }
+        }
+
+        private async Task<Held> AskAsync(JObject fields, Loan loan, Enclosing around, CancellationToken cancellation)
+        {
+            if (!loan.Proven.All(held => held.IsOf(grants)))
+            {
+                throw RefusedException.Local("invalid", "within: a lock of another session given, expected a lock of the same connector or client");
+            }
+            if (loan.Fresh.Length == 0) return Held.Nothing(this);
+            var proofs = TokensOf(loan.Proven);
+            var hints = TokensOf(around.Locks.SelectMany(held => held.Used)).Except(proofs).ToArray();
+            if (proofs.Length > 0) fields["proofs"] = new JArray(proofs);
+            if (hints.Length > 0) fields["hints"] = new JArray(hints);
+            return await HoldAsync("lock.acquire", fields, cancellation).ConfigureAwait(false);
+        }
+
+        /// <summary>Returns the tokens of those locks that this session has from the cluster. The innermost stay if there are too many.</summary>
+        private long[] TokensOf(IEnumerable<Held> locks)
+        {
+            var tokens = locks.Where(held => held.IsOf(grants) && held.OwnToken > 0).Select(held => held.OwnToken).Distinct().ToArray();
+            return tokens.Skip(tokens.Length - TokensMax).ToArray();
+        }
+    }
+}
