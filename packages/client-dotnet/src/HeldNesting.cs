@@ -97,7 +97,8 @@ namespace Tranca
                 toRelease = toRelease ?? Used.Where(held => --held.users == 0).ToArray();
                 within = null;
             }
-            anyLost?.Dispose();
+            // Dispose waits for the application's callbacks on Lost, which may themselves release this lock.
+            if (anyLost != null) _ = Task.Run(() => anyLost.Dispose());
             await Task.WhenAll(toRelease.Select(held => held.GiveBackAsync(blocks))).ConfigureAwait(false);
             foreach (var held in Used.Except(toRelease).Where(held => held.holding.LossReason != "closed")) held.ThrowIfLost();
         }
