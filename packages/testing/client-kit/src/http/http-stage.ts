@@ -83,7 +83,12 @@ export class HttpStage extends Steps implements AnyStage {
 
   async #ask(op: string, fields: object): Promise<void> {
     this.#other ??= this.#begin()
-    await this.#send('POST', `/v1/ops/${op}`, { 'tranca-session': await this.#other }, fields)
+    await this.#send(
+      'POST',
+      `/v1/ops/${op}`,
+      { 'tranca-session': await this.#other, 'tranca-owner': 'other' },
+      fields,
+    )
   }
 
   async #begin(): Promise<string> {
