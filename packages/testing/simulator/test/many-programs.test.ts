@@ -3,12 +3,17 @@ import { programCount } from '@tranca/client-kit'
 import { Ledger } from '@tranca/ledger'
 import { testSeed } from '@tranca/tool/random'
 import t from 'tap'
-import { searchOnSimulator } from './scene/programs.ts'
+import { searchNestedOnSimulator, searchOnSimulator } from './scene/programs.ts'
 
 t.setTimeout(3_600_000)
 
 await t.test('generated programs get their locks, licenses and numbers right', async (t) => {
   t.equal(await searchOnSimulator(t.testdir(), { seed: testSeed(), runs: programCount(150) }), undefined)
+})
+
+await t.test('nested blocks exclude each other, end, and starve no request', async (t) => {
+  const runs = Math.ceil(programCount(150) / 4)
+  t.equal(await searchNestedOnSimulator(t.testdir(), { seed: testSeed(), runs }), undefined)
 })
 
 await t.test(

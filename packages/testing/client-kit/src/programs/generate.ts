@@ -1,4 +1,5 @@
 import * as fc from 'fast-check'
+import { oneOf, plain, type Weighted, weighted } from './choices.ts'
 import {
   type Action,
   hintedCycleMs,
@@ -10,24 +11,9 @@ import {
   type Want,
 } from './program.ts'
 
-// A program keeps to one theme, because steps of all kinds together seldom meet each other. Values shrink to the first choice.
-
-type Weighted<T> = readonly (readonly [weight: number, fc.Arbitrary<T>])[]
+// A program keeps to one theme, because steps of all kinds together seldom meet each other.
 
 const stepsMax = 24
-const plain = { noNullPrototype: true }
-
-function weighted<T>(choices: Weighted<T>): fc.Arbitrary<T> {
-  const possible = choices.filter(([weight]) => weight > 0)
-  return fc.oneof(
-    { withCrossShrink: true },
-    ...possible.map(([weight, arbitrary]) => ({ weight, arbitrary })),
-  )
-}
-
-function oneOf<const T>(...values: T[]): fc.Arbitrary<T> {
-  return fc.constantFrom(...(values as [T]))
-}
 
 const owner = oneOf(...owners)
 const pick = fc.nat(5)

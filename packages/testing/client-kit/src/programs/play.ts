@@ -4,6 +4,7 @@ import { lossCodes, Model } from './model.ts'
 import {
   type Action,
   clientOf,
+  clients,
   describe,
   type LockWant,
   namesOf,
@@ -45,7 +46,6 @@ export class ProgramFailure extends Error {
 
 type StepAnswer = { readonly code?: string; readonly value: Readonly<Record<string, unknown>> }
 
-const clients = [...new Set(Object.values(clientOf))]
 const lookMaxMs = 500
 
 /** @throws ProgramFailure */

@@ -5,6 +5,7 @@
 export const clientOf = { maria: 'erp', joao: 'erp', ana: 'jobs' } as const
 export type OwnerName = keyof typeof clientOf
 export const owners = Object.keys(clientOf) as OwnerName[]
+export const clients = [...new Set(Object.values(clientOf))]
 
 /** A cycle that rests on a hint is refused after this time. */
 export const hintedCycleMs = 5_000

@@ -3,8 +3,10 @@ import { Driver } from '../driver.ts'
 import { scarceProduct } from '../license.ts'
 import { after, patienceMs } from '../stage.ts'
 import { binaryGround, type Ground, httpGround } from './grounds.ts'
+import type { Pace } from './nested/generate.ts'
+import { playNested } from './nested/play.ts'
 import { type ProgramStage, play } from './play.ts'
-import { type SearchOptions, searchPrograms } from './search.ts'
+import { type SearchOptions, searchNested, searchPrograms } from './search.ts'
 
 export interface ProgramOptions extends SearchOptions {
   /** For a client that speaks HTTP: a gateway whose cluster has the key of `kitKey`, and serves nobody else. */
@@ -14,6 +16,8 @@ export interface ProgramOptions extends SearchOptions {
 /** No busy machine ends a session. */
 const ttlMs = 120_000
 const pauseMaxMs = 100
+/** One program of nested blocks is played for so many others. A patient one may wait for the timer of 5 s several times. */
+const programsPerNested = { quick: 10, patient: 200 }
 /** Shrinking meets many failures, and each one takes the whole patience. */
 const shrinkingPatienceMs = 4_000
 
@@ -45,8 +49,14 @@ export async function runPrograms(command: string, options: ProgramOptions): Pro
         throw error
       }
     }
+  const nested = async (pace: Pace, runs: number) =>
+    runs === 0 ? undefined : searchNested(withDriver(playNested), { ...options, pace, runs })
   try {
-    return await searchPrograms(withDriver(play), options)
+    return (
+      (await searchPrograms(withDriver(play), options)) ??
+      (await nested('quick', Math.ceil(options.runs / programsPerNested.quick))) ??
+      (await nested('patient', Math.floor(options.runs / programsPerNested.patient)))
+    )
   } finally {
     await end()
   }

@@ -1,6 +1,8 @@
 import { wholeNumber } from '@tranca/tool'
 import * as fc from 'fast-check'
 import { programs } from './generate.ts'
+import { nestedPrograms, type Pace } from './nested/generate.ts'
+import type { NestedProgram } from './nested/program.ts'
 import { ProgramFailure } from './play.ts'
 import type { Program } from './program.ts'
 
@@ -25,6 +27,14 @@ export function searchPrograms(
   options: SearchOptions,
 ): Promise<string | undefined> {
   return search(programs, playOne, options)
+}
+
+/** Searches like {@link searchPrograms}, but among programs of nested blocks. */
+export function searchNested(
+  playOne: (program: NestedProgram, isShrinking: boolean) => Promise<void>,
+  options: SearchOptions & { readonly pace: Pace },
+): Promise<string | undefined> {
+  return search(nestedPrograms(options.pace), playOne, options)
 }
 
 async function search<P>(

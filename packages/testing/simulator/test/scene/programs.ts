@@ -1,5 +1,5 @@
 import { Connector, openAdmin } from '@tranca/client'
-import { type ProgramStage, play, searchPrograms } from '@tranca/client-kit'
+import { type ProgramStage, play, playNested, searchNested, searchPrograms } from '@tranca/client-kit'
 import { keyFile, product } from '../../src/workload/vendor.ts'
 import type { Host } from '../../src/world/host.ts'
 import { Outage } from './outage.ts'
@@ -95,6 +95,15 @@ export function searchOnSimulator(folder: string, options: Search): Promise<stri
     const hasFailover = program.steps.some(({ action }) => action.op === 'failover')
     return playOnScene(hasFailover, (stage) => play(program, stage))
   }, options)
+}
+
+/** Searches like {@link searchOnSimulator}, but among programs of nested blocks. */
+export function searchNestedOnSimulator(folder: string, options: Search): Promise<string | undefined> {
+  const playOnScene = scenePlayer(folder, options)
+  return searchNested(
+    (program) => playOnScene(program.fault?.kind === 'failover', (stage) => playNested(program, stage)),
+    { ...options, pace: 'simulated' },
+  )
 }
 
 /**
