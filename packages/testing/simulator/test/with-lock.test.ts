@@ -128,7 +128,7 @@ await t.test(
   },
 )
 
-await t.test("a job in a queue does not enter the lock of the request whose job ran before it", async (t) => {
+await t.test('a job in a queue does not enter the lock of the request whose job ran before it', async (t) => {
   const { tranca, after, codes } = await start(t)
   const queue = fastq.promise((job: () => Promise<unknown>) => job(), 1)
   const steps: string[] = []
@@ -137,7 +137,13 @@ await t.test("a job in a queue does not enter the lock of the request whose job 
     return after(1_000, () => steps.push('ana'))
   })
   const bia = after(80, () => queue.push(() => tranca.withLock('order', () => steps.push('bia'))))
-  t.strictSame([await codes(ana, bia), steps], [['ok', 'ok'], ['mail', 'ana', 'bia']])
+  t.strictSame(
+    [await codes(ana, bia), steps],
+    [
+      ['ok', 'ok'],
+      ['mail', 'ana', 'bia'],
+    ],
+  )
 })
 
 await t.test('a lock of another connector is no proof', async (t) => {

@@ -18,7 +18,8 @@ export class Counters {
     return () => {
       for (const { name, writers, value } of counters) {
         const rival = writers.slice(value).find((other) => !mayOverlap(work, other, name))
-        if (rival !== undefined) return `${rival.name} has written the counter of ${name} during the work of ${work.name}`
+        if (rival !== undefined)
+          return `${rival.name} has written the counter of ${name} during the work of ${work.name}`
         writers.push(work)
       }
       return undefined

@@ -61,7 +61,8 @@ function blocks(style: Style, depth: number, own: Partial<Choices> = {}): fc.Arb
       [30, oneOf(0, 5, 20)],
       [1, slow(style, 1_500, 7_000, 7_000, 30_000)],
     ]),
-    inner: depth < depthMax ? fc.array(blocks(style, depth + 1), { maxLength: depthMax + 1 - depth }) : oneOf([]),
+    inner:
+      depth < depthMax ? fc.array(blocks(style, depth + 1), { maxLength: depthMax + 1 - depth }) : oneOf([]),
   }
   return fc.record({ ...usual, ...own }, plain)
 }
@@ -83,7 +84,12 @@ function streams(style: Style): fc.Arbitrary<Task[]> {
   const steady = { cancelMs: oneOf(undefined), runs: oneOf('sameTask', 'child') }
   const reading = { ...steady, mode: oneOf('shared', 'shared', 'shared', 'exclusive') }
   const reader = (depth: number) =>
-    blocks(style, depth, { ...reading, picks: oneOf([0]), workMs: slow(style, 2_000, 7_000), inner: oneOf([]) })
+    blocks(style, depth, {
+      ...reading,
+      picks: oneOf([0]),
+      workMs: slow(style, 2_000, 7_000),
+      inner: oneOf([]),
+    })
   const outer = blocks(style, 1, {
     ...reading,
     picks: oneOf<number[]>([], [0]),
@@ -91,11 +97,18 @@ function streams(style: Style): fc.Arbitrary<Task[]> {
     inner: fc.tuple(reader(2)),
   })
   const stream = fc.record(
-    { count: fc.integer({ min: 1, max: runsMax }), everyMs: slow(style, 1_000, 3_000), isChain: fc.boolean() },
+    {
+      count: fc.integer({ min: 1, max: runsMax }),
+      everyMs: slow(style, 1_000, 3_000),
+      isChain: fc.boolean(),
+    },
     plain,
   )
   const stranger = rarely(fc.nat(5), 6)
-  const readers = fc.record({ owner, startMs: fc.nat(40), stranger, block: fc.oneof(reader(1), outer), stream }, plain)
+  const readers = fc.record(
+    { owner, startMs: fc.nat(40), stranger, block: fc.oneof(reader(1), outer), stream },
+    plain,
+  )
   const writing = blocks(style, 1, {
     mode: oneOf('exclusive'),
     picks: oneOf([0], [0, 1], [1]),

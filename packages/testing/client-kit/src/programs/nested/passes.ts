@@ -23,7 +23,9 @@ export function judgePasses(works: readonly Work[]): string | undefined {
   }
   for (const waiter of granted) {
     const passers = granted.filter((work) => hasPassed(work, waiter))
-    const wrong = passers.find((work) => series.get(work)! > Math.max(seriesMax, lendersOf(work.around).length))
+    const wrong = passers.find(
+      (work) => series.get(work)! > Math.max(seriesMax, lendersOf(work.around).length),
+    )
     if (wrong === undefined) continue
     const length = series.get(wrong)!
     const reason = Number.isFinite(length)

@@ -160,7 +160,10 @@ class NestedPlayer {
       const child = { ...(await this.#fork(inside, place.owner)), startNext }
       if (inner.runs === 'child') children.push(this.#enter(inner, { ...child, outer }))
       else if (!inner.passesLock) this.#running.push(this.#enter(inner, child))
-      else children.push(new Promise((answer) => this.#running.push(this.#enter(inner, { ...child, outer }, answer))))
+      else
+        children.push(
+          new Promise((answer) => this.#running.push(this.#enter(inner, { ...child, outer }, answer))),
+        )
     }
     await Promise.all(children)
     this.#working.delete(task)
@@ -266,7 +269,9 @@ class NestedPlayer {
     const isUnseen = ({ answered, queued, names }: Work) => answered > before && queued.size < names.length
     // After an outage, a queue can have requests of sessions that the clients have given up.
     if (this.#hasOutage || !this.#works.some(isUnseen)) return
-    const list = (await read({ op: 'lock.list', namespace, prefix: '', limit: 1_000 })) as ResultOf<'lock.list'> | undefined
+    const list = (await read({ op: 'lock.list', namespace, prefix: '', limit: 1_000 })) as
+      | ResultOf<'lock.list'>
+      | undefined
     const now = ++this.#moment
     for (const { name, queued } of list?.locks ?? []) {
       const calls = this.#works.filter((work) => work.names.includes(name) && work.mayWaitAfter(before))
