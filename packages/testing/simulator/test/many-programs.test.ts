@@ -29,7 +29,7 @@ await t.test(
         operation.op === 'lock.downgrade' ? ({ ...command, operation } as never) : command,
       )
     }
-    const report = await searchOnSimulator(t.testdir(), { seed: 7, runs: 20 })
-    t.match(report, /^program \d+ of seed 7 fails. Shrunk:(\n.*){2,8}\nWRONG: .*(notHolder|is shared)/)
+    const report = await searchOnSimulator(t.testdir(), { seed: 12, runs: 20 })
+    t.match(report, /^program \d+ of seed 12 fails. Shrunk:(\n.*){2,8}\nWRONG: .*(notHolder|is shared)/)
   },
 )

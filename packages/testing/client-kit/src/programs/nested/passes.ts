@@ -6,6 +6,8 @@ import type { Work } from './work.ts'
 // - A call passes only from inside a lock that another call waits for. Independent requests never pass.
 // - The lock of such a call can let the next one pass. Such a series has at most `seriesMax` hints, or as many as there
 //   are open locks around its last call.
+//
+// Each lock that another call waits for can begin a series, and the number of these locks is not limited here.
 
 const seriesMax = 4
 
