@@ -1,4 +1,4 @@
-import type { Work } from './work.ts'
+import { type Work, withLenders } from './work.ts'
 
 // This file judges how often a waiting request is passed by later calls. The cluster lets a call pass only to end a cycle,
 // and a call is in a cycle only through a lock inside which it has begun. So two limits hold:
@@ -19,14 +19,14 @@ export function judgePasses(works: readonly Work[]): string | undefined {
   for (const work of granted) {
     if (!granted.some((waiter) => hasPassed(work, waiter))) continue
     const lengths = wantedLocksAround(work, works).map(
-      (lock) => (series.get(lock) ?? 0) + (lendersOf(work.proofs).includes(lock) ? 0 : 1),
+      (lock) => (series.get(lock) ?? 0) + (withLenders(work.proofs).includes(lock) ? 0 : 1),
     )
     series.set(work, Math.min(...lengths))
   }
   for (const waiter of granted) {
     const passers = granted.filter((work) => hasPassed(work, waiter))
     const wrong = passers.find(
-      (work) => series.get(work)! > Math.max(seriesMax, lendersOf(work.around).length),
+      (work) => series.get(work)! > Math.max(seriesMax, withLenders(work.around).length),
     )
     if (wrong === undefined) continue
     const length = series.get(wrong)!
@@ -47,10 +47,5 @@ function hasPassed(work: Work, waiter: Work): boolean {
 /** Returns the locks inside which `work` has begun, and that a call has waited for while `work` waited. */
 function wantedLocksAround(work: Work, works: readonly Work[]): Work[] {
   const waiting = works.filter((other) => other.asked < work.answered && other.mayWaitAfter(work.asked))
-  return lendersOf(work.around).filter((lock) => waiting.some((other) => other.conflicts(lock).length > 0))
-}
-
-/** Returns these blocks, and those whose names they have borrowed. */
-function lendersOf(blocks: readonly Work[]): Work[] {
-  return [...new Set(blocks.flatMap((block) => [block, ...block.names.map((name) => block.holderOf(name))]))]
+  return withLenders(work.around).filter((lock) => waiting.some((other) => other.conflicts(lock).length > 0))
 }

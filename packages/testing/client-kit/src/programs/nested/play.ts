@@ -6,7 +6,7 @@ import { clientOf, clients, type OwnerName } from '../program.ts'
 import { Counters } from './counters.ts'
 import { judgePasses } from './passes.ts'
 import { type Block, lockNames, type NestedProgram, type Task } from './program.ts'
-import { Work } from './work.ts'
+import { Work, withLenders } from './work.ts'
 
 /** Where a block begins. */
 interface Place {
@@ -187,7 +187,7 @@ class NestedPlayer {
       names: [...new Set(names)],
       mode,
       around: dropsContext ? [] : place.around.filter(isOpen),
-      proofs: hasProof ? [outer.work, ...outer.work.proofs].filter(isOpen) : [],
+      proofs: hasProof ? withLenders([outer.work, ...outer.work.proofs].filter(isOpen)) : [],
       asked: ++this.#moment,
     })
     this.#works.push(work)

@@ -9,7 +9,7 @@ export class Work {
   readonly mode: Mode
   /** The open blocks of the context in which the call has begun. */
   readonly around: readonly Work[]
-  /** The open blocks that the call has proof for, with the innermost first. */
+  /** The open blocks that the call has proof for, and their lenders. */
   readonly proofs: readonly Work[]
   readonly asked: number
   answered = Number.POSITIVE_INFINITY
@@ -50,4 +50,9 @@ export class Work {
     if (other === this || (this.mode === 'shared' && other.mode === 'shared')) return []
     return this.names.filter((name) => other.names.includes(name))
   }
+}
+
+/** Returns these blocks, and those from which they have borrowed. A lender keeps all its names until its last borrower ends. */
+export function withLenders(blocks: readonly Work[]): Work[] {
+  return [...new Set(blocks.flatMap((block) => [block, ...block.names.map((name) => block.holderOf(name))]))]
 }
