@@ -3,12 +3,17 @@ import { programCount } from '@tranca/client-kit'
 import { Ledger } from '@tranca/ledger'
 import { testSeed } from '@tranca/tool/random'
 import t from 'tap'
-import { searchOnSimulator } from './scene/programs.ts'
+import { searchNestedOnSimulator, searchOnSimulator } from './scene/programs.ts'
 
 t.setTimeout(3_600_000)
 
 await t.test('generated programs get their locks, licenses and numbers right', async (t) => {
   t.equal(await searchOnSimulator(t.testdir(), { seed: testSeed(), runs: programCount(150) }), undefined)
+})
+
+await t.test('nested blocks exclude each other, end, and starve no request', async (t) => {
+  const runs = Math.ceil(programCount(150) / 4)
+  t.equal(await searchNestedOnSimulator(t.testdir(), { seed: testSeed(), runs }), undefined)
 })
 
 await t.test(
@@ -24,7 +29,7 @@ await t.test(
         operation.op === 'lock.downgrade' ? ({ ...command, operation } as never) : command,
       )
     }
-    const report = await searchOnSimulator(t.testdir(), { seed: 7, runs: 20 })
-    t.match(report, /^program \d+ of seed 7 fails. Shrunk:(\n.*){2,8}\nWRONG: .*(notHolder|is shared)/)
+    const report = await searchOnSimulator(t.testdir(), { seed: 12, runs: 20 })
+    t.match(report, /^program \d+ of seed 12 fails. Shrunk:(\n.*){2,8}\nWRONG: .*(notHolder|is shared)/)
   },
 )
