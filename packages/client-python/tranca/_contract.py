@@ -1536,6 +1536,7 @@ OPERATIONS = {
                                 Row(
                                     ("locks", ListOf(Row("name", ("mode", OneOf("exclusive", "shared"))))),
                                     ("call", OneOf("block", "handle")),
+                                    "ownerless",
                                 ),
                             ),
                             "semaphore.acquire": (50, Row("name", "permits", "total")),

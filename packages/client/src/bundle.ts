@@ -14,7 +14,8 @@ import type { Caller, CallOptions } from './session/caller.ts'
 export type BundlePart = Exclude<WirePart, { op: 'lock.acquire' }> | LockPart
 
 type WirePart = RequestOf<'bundle'>['parts'][number]
-type LockPart = Omit<Extract<WirePart, { op: 'lock.acquire' }>, 'call' | 'ownerless'> & Pick<LockOptions, 'reentrant'>
+type LockPart = Omit<Extract<WirePart, { op: 'lock.acquire' }>, 'call' | 'ownerless'> &
+  Pick<LockOptions, 'reentrant'>
 
 interface HeldBy {
   'license.checkout': Grant

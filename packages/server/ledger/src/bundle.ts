@@ -136,7 +136,9 @@ function checkLockCount(core: Core, parts: readonly BundlePart[]): Refusal | und
 function checkDistinct({ locks }: State, parts: readonly BundlePart[]): Refusal | undefined {
   const seen = new Set<string>()
   // Re-entrant parts may name the same lock. They have one holder, so a lock that is free for each is free for all.
-  const mayRepeatLocks = parts.every((part) => part.op !== 'lock.acquire' || callOf(locks, part) === undefined)
+  const mayRepeatLocks = parts.every(
+    (part) => part.op !== 'lock.acquire' || callOf(locks, part) === undefined,
+  )
   for (const part of parts) {
     if (part.op === 'lock.acquire' && mayRepeatLocks) continue
     for (const name of new Set(namesOf(part))) {

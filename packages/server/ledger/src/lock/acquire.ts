@@ -157,7 +157,10 @@ function grant(
 }
 
 /** Returns the kind of call that a request is, or undefined if its owner will be the holder. */
-export function callOf({ core }: Locks, { call, ownerless }: Pick<RequestOf<'lock.acquire'>, 'call' | 'ownerless'>): CallKind | undefined {
+export function callOf(
+  { core }: Locks,
+  { call, ownerless }: Pick<RequestOf<'lock.acquire'>, 'call' | 'ownerless'>,
+): CallKind | undefined {
   return call ?? (ownerless === true && core.level >= CALL_LOCKS_LEVEL ? 'block' : undefined)
 }
 

@@ -17,7 +17,17 @@ import {
   units,
   user,
 } from './license-shapes.ts'
-import { lockCall, lockRequests, owner, ownerless, permits, scope, sequenceSpec, token, value } from './shapes.ts'
+import {
+  lockCall,
+  lockRequests,
+  owner,
+  ownerless,
+  permits,
+  scope,
+  sequenceSpec,
+  token,
+  value,
+} from './shapes.ts'
 
 const spec = optional(sequenceSpec, 'Definition for a sequence that does not exist yet.')
 const seedIfAbsent = optional(

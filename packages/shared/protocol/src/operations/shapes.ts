@@ -1,7 +1,7 @@
 import { limits } from '../limits.ts'
 import { list, readField, readOptional, struct } from '../schema/containers.ts'
 import { boolean, bytes, count, integer, name, oneOf, signed, text, word } from '../schema/scalars.ts'
-import { hintSince, byDefault, documented, optional, type Schema, since } from '../schema/schema.ts'
+import { byDefault, documented, hintSince, optional, type Schema, since } from '../schema/schema.ts'
 
 // This file has the field schemas that several operations on sessions, locks and sequences share.
 
