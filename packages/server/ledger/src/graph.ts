@@ -534,13 +534,20 @@ export abstract class Claim {
    */
   abstract isBlockedBy(hold: ResourceHold): boolean
 
+  /** The request waits for the requests in this queue whose `order` is below this number. */
+  get place(): number {
+    return this.queues() ? this.waiter.order : this.waiter.passesFrom
+  }
+
   /**
    * Yields the claims (places of waiting requests) ahead of this one in the queue that must be granted first, nearest
    * first. It stops after the first claim that itself waits for all claims ahead of it.
    */
   *ahead(): Generator<Claim> {
-    if (!this.queues()) return
+    const { place } = this
+    if (place === 0) return
     for (let claim = this.previous; claim !== undefined; claim = claim.previous) {
+      if (claim.waiter.order >= place) continue
       yield claim
       if (claim.queues()) return
     }
@@ -595,6 +602,8 @@ export abstract class Waiter implements Row, Timed {
    * `wait/passers.ts`.
    */
   isPassing = false
+  /** For a call that overtakes: the `order` of the oldest request that it overtakes. 0 means all requests. */
+  passesFrom = 0
   /** The wall clock time at which the request began to wait, in ms since the epoch. */
   readonly sinceMs: number
   /** The kind of the call that will hold the locks, or undefined if the owner itself will be the holder. */
@@ -757,6 +766,7 @@ export abstract class Waiter implements Row, Timed {
       ...(this.call && { call: callKinds.indexOf(this.call) }),
       ...(this.proofs.length > 0 && { proofs: this.proofs }),
       ...(this.hints && { hints: this.hints }),
+      ...(this.passesFrom > 0 && { passesFrom: this.passesFrom }),
       ...(this.passes > 0 && { passes: this.passes }),
       ...(this.check && { check: [this.check.deadlineMs, this.check.order] as const }),
       claims: this.rowClaims(),

@@ -152,6 +152,27 @@ t.test(
   },
 )
 
+for (const field of ['proofs', 'hints']) {
+  t.test(
+    `a request with ${field} passes only those that wait for its lock, and no older writer`,
+    async (t) => {
+      const { call, stranger, pass } = start()
+      const [reader, writer, order] = [call('p'), stranger('P'), call('O')]
+      const companions = [stranger('O P'), stranger('O P')]
+      const nested = call('p', { [field]: [order.token()] })
+      pass(60_000)
+      t.equal(nested.state(), 'waits')
+      reader.release()
+      t.equal(writer.state(), 'ok')
+      writer.release()
+      t.strictSame(
+        [nested, ...companions].map(({ state }) => state()),
+        ['ok', 'waits', 'waits'],
+      )
+    },
+  )
+}
+
 t.test('a request inside many locks passes at each depth', async (t) => {
   const { call, stranger, pass } = start()
   const names = [...'ABCDEFGHIJ']

@@ -192,8 +192,7 @@ export class LockClaim extends Claim {
   isFree(): boolean {
     const lock = this.resource
     const hold = this.reentered
-    if (hold === undefined)
-      return (lock.firstClaim === this || this.waiter.isPassing) && lock.admits(this.exclusive)
+    if (hold === undefined) return lock.firstClaim!.waiter.order >= this.place && lock.admits(this.exclusive)
     if (hold.exclusive || !this.exclusive) return true
     return lock.holdCount === 1 && lock.delay === undefined
   }

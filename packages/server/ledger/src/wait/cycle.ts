@@ -58,6 +58,27 @@ export function victimOf(waiters: readonly Waiter[]): Waiter {
   return waiters.reduce((victim, waiter) => (isBetterVictim(waiter, victim) ? waiter : victim))
 }
 
+/**
+ * Returns the `order` of the oldest request that the cycle's passer must overtake. The requests before that one are in no
+ * such cycle, and keep their turn.
+ */
+export function oldestPassedIn({ passer, links }: Cycle): number {
+  const from = links.findIndex(({ waiter }) => waiter === passer)
+  const next = [...links.slice(from + 1), ...links.slice(0, from + 1)]
+  // The requests up to the next link with a hold are those behind which the passer stands. The last of them waits for that hold.
+  const end = next.findIndex(({ kept }) => kept !== undefined)
+  if (end < 1) return 0
+  const hold = next[end]!.kept!
+  let oldest = next[end - 1]!.waiter.order
+  // Older requests for the same hold would each close a further cycle, so they are overtaken in the same step.
+  const queues = new Set(passer!.claims.map(({ resource }) => resource))
+  for (let claim = hold.resource.firstClaim!; claim.waiter.order < oldest; claim = claim.next!) {
+    if (claim.isBlockedBy(hold) && claim.waiter.claims.some(({ resource }) => queues.has(resource)))
+      oldest = claim.waiter.order
+  }
+  return oldest
+}
+
 function isBetterVictim(a: Waiter, b: Waiter): boolean {
   return a.priority < b.priority || (a.priority === b.priority && a.order > b.order)
 }

@@ -52,7 +52,7 @@ export class HintedCycles {
     while (!waiter.gone) {
       const cycle = this.#find(waiter, hintsToFairLocks)
       if (cycle?.passer === undefined) break
-      this.#resolver.letPass(cycle.passer, passesOf(cycle) + 1)
+      this.#resolver.letPassIn(cycle, 1)
     }
     if (waiter.gone || waiter.check !== undefined) return
     if (this.#find(waiter, everyHint) !== undefined || this.#isLostInQueue(waiter)) this.#setTimer(waiter)
@@ -95,7 +95,7 @@ export class HintedCycles {
   #end(cycle: Cycle): void {
     const { passer, links, members } = cycle
     if (passer !== undefined && passesOf(cycle) < Math.max(PASSES_MAX, namedCount(passer))) {
-      this.#resolver.letPass(passer, passesOf(cycle) + 1)
+      this.#resolver.letPassIn(cycle, 1)
       return
     }
     const hinted = links.filter(({ waiter, kept }) => kept?.isKeptBy(waiter) === false)
@@ -114,7 +114,11 @@ export class HintedCycles {
    * a cycle that only overtaking can end.
    */
   #isLostInQueue(waiter: Waiter): boolean {
-    return this.#resolver.search.isExhausted && !waiter.isPassing && namedCount(waiter) > 0
+    return (
+      this.#resolver.search.isExhausted &&
+      (!waiter.isPassing || waiter.passesFrom > 0) &&
+      namedCount(waiter) > 0
+    )
   }
 
   #setTimer(waiter: Waiter): void {

@@ -2,7 +2,7 @@ import type { Resource, Waiter } from '../graph.ts'
 
 // A request may overtake a lock's queue if the order of that queue would cause a deadlock. This applies to a request in
 // a cycle that blocks others, and itself waits only because of its place in the queue. From then on, it waits only for
-// the lock's holders. Older requests that can be granted still go first, and later requests stay behind it.
+// the lock's holders, and a call also for the requests before those of the cycle. Older requests that can be granted still go first, and later requests stay behind it.
 
 /** An index, by lock, of the waiting requests that may overtake the lock's queue to avoid a deadlock. */
 export class Passers {
@@ -33,7 +33,6 @@ export class Passers {
  * count 2 before count 1, and would conclude that it has lost the lock.
  */
 export function withEarlierOwnWaiters(waiter: Waiter): Waiter[] {
-  if (waiter.call !== undefined) return [waiter]
   const found: Waiter[] = []
   const wanted = new Set<Resource>()
   for (let each: Waiter | undefined = waiter; each !== undefined; each = each.previousOfOwner) {

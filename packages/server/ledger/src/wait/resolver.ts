@@ -1,7 +1,7 @@
 import type { Owner, Waiter } from '../graph.ts'
 import type { Refusal } from '../result.ts'
 import type { Calls } from './calls.ts'
-import { type Cycle, passesOf } from './cycle.ts'
+import { type Cycle, oldestPassedIn, passesOf } from './cycle.ts'
 import { DeadlockSearch } from './deadlock.ts'
 import { type KeepRule, knownKeeps } from './keeps.ts'
 import { withEarlierOwnWaiters } from './passers.ts'
@@ -44,20 +44,35 @@ export class Resolver {
         waiter?.call === undefined ? this.search.find(owner, waiter, keeps) : this.findQuickly(waiter, keeps)
       if (cycle === undefined) return
       const victim = choose(cycle.victim)
-      if (cycle.passer !== undefined) this.letPass(cycle.passer, passesOf(cycle))
+      if (cycle.passer !== undefined) this.letPassIn(cycle, 0)
       else this.refuse(victim, victim.deadlock(cycle.members))
     }
   }
 
-  /** @param passes the value of `ResourceHold.passes` for the locks that the request will get */
-  letPass(passer: Waiter, passes = 0): void {
-    this.markPassing(passer, passes)
+  /**
+   * Lets the passer of a cycle overtake. A call overtakes only as far as that cycle makes necessary.
+   *
+   * @param hinted 1 if the cycle rests on a hint, which counts towards `ResourceHold.passes`
+   */
+  letPassIn(cycle: Cycle, hinted: 0 | 1): void {
+    const passer = cycle.passer!
+    this.letPass(passer, passesOf(cycle) + hinted, passer.call === undefined ? 0 : oldestPassedIn(cycle))
+  }
+
+  /** Lets a request overtake the requests from the `order` `from` on, and grants what has become free. */
+  letPass(passer: Waiter, passes = 0, from = 0): void {
+    if (passer.call === undefined) this.markPassing(passer)
+    else {
+      passer.passes = Math.max(passer.passes, passes)
+      // Each pass must move the request ahead, or the search would find the same cycle for ever.
+      passer.passesFrom = from < passer.claims[0]!.place ? from : 0
+      this.#queues.markPassing(passer)
+    }
     this.#queues.grantAll()
   }
 
-  /** Like `letPass`, but leaves the grants to the end of the command. */
-  markPassing(passer: Waiter, passes = 0): void {
-    if (passer.call !== undefined) passer.passes = passes
+  /** Lets a re-entrant request overtake its queues, and leaves the grants to the end of the command. */
+  markPassing(passer: Waiter): void {
     for (const waiter of withEarlierOwnWaiters(passer))
       if (!waiter.isPassing) this.#queues.markPassing(waiter)
   }

@@ -35,8 +35,10 @@ export class QueueShortcuts {
    */
   *ahead(claim: Claim): Generator<Claim> {
     if (claim.resource.kind !== 'lock') return yield* claim.ahead()
-    if (!claim.queues()) return
+    const { place } = claim
+    if (place === 0) return
     for (let stop = this.#stop(claim, claim.mode); stop !== undefined; stop = this.#stop(stop, claim.mode)) {
+      if (stop.waiter.order >= place) continue
       yield stop
       if (stop.queues()) return
     }
@@ -50,7 +52,7 @@ export class QueueShortcuts {
     const own = new Map(start.claims.map((claim) => [claim.resource, claim]))
     return (claim) => {
       const ofStart = own.get(claim.resource)
-      const isBehindStart = ofStart !== undefined && start.order < claim.waiter.order && claim.queues()
+      const isBehindStart = ofStart !== undefined && start.order < claim.place
       return isBehindStart ? [ofStart] : this.ahead(claim)
     }
   }

@@ -44,6 +44,7 @@ const shape = rowOf({
   proofs: optional(list(count)),
   hints: optional(list(count)),
   passes: optional(count),
+  passesFrom: optional(count),
   /** The timer of a cycle with a hint: [its end in cluster time (ms), its `order`]. */
   check: optional(tuple(ms, count)),
 })
@@ -66,6 +67,7 @@ export const waiterTable: Table<'w', WaiterRow> = {
       waiter.isOverdue = value.overdue === true
       waiter.laterMs = value.laterMs === -1 ? Number.POSITIVE_INFINITY : value.laterMs
       waiter.isPassing = value.passing === true
+      waiter.passesFrom = value.passesFrom ?? 0
       waiter.passes = value.passes ?? 0
       waiter.check = value.check && new CycleCheck(waiter, ...value.check)
       atEnd(() => state.waiters.enqueue(waiter))

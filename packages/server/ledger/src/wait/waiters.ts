@@ -277,9 +277,12 @@ export class Waiters {
       const wasFirst = resource.firstClaim === claim
       resource.removeClaim(claim)
       this.#resolver.shortcuts.forget(claim)
-      // If the removed request was first in the queue, check the new first request for a grant. The others need no
-      // check: they either still wait behind it, or may skip the queue and so were not blocked by the removed request.
-      if (wasFirst && resource.firstClaim !== undefined) this.#candidates.push(resource.firstClaim.waiter)
+      // If the removed request was first in the queue, check the new first request for a grant, and those that overtake
+      // only a part of the queue. The others either still wait behind it, or were not blocked by the removed request.
+      if (!wasFirst || resource.firstClaim === undefined) continue
+      this.#candidates.push(resource.firstClaim.waiter)
+      for (const passer of this.#passers.at(resource) ?? [])
+        if (passer.passesFrom > 0) this.#candidates.push(passer)
     }
   }
 

@@ -30,9 +30,9 @@ export class Guesses {
    */
   started(waiter: Waiter): void {
     while (!waiter.gone) {
-      const passer = this.#resolver.search.find(waiter.owner, waiter, everyGuess)?.passer
-      if (passer === undefined) return
-      this.#resolver.letPass(passer)
+      const cycle = this.#resolver.search.find(waiter.owner, waiter, everyGuess)
+      if (cycle?.passer === undefined) return
+      this.#resolver.letPassIn(cycle, 0)
     }
   }
 
