@@ -6,7 +6,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -158,8 +159,8 @@ final class BoundReservation {
         if (!sent.answer.isDone()) throw error;
       }
       try {
-        return rest.join();
-      } catch (CompletionException error) {
+        return Wait.UNINTERRUPTIBLE.on(rest);
+      } catch (ExecutionException | InterruptedException | TimeoutException error) {
         throw Session.causeOf(error);
       }
     };

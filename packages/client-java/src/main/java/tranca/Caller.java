@@ -7,6 +7,9 @@ interface Caller {
   /** The open session for a call. */
   Session live(Wait wait);
 
+  /** Returns the session of the moment without a wait. It may not be open. */
+  Session current();
+
   /** Whether a call need not wait for a session. */
   boolean isOpen();
 

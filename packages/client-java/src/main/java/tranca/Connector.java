@@ -3,6 +3,7 @@ package tranca;
 import java.sql.SQLException;
 import java.util.Collection;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import javax.sql.DataSource;
@@ -36,14 +37,13 @@ public final class Connector implements AutoCloseable {
   private final EmergencyGateway gateway;
   private final Function<Session, Tranca> clientOf;
   private final Mutex.Entries mutexes = new Mutex.Entries();
-  private final ThreadLocker locker;
+  private final AtomicLong lockCalls = new AtomicLong();
 
   Connector(Sessions sessions, String namespace, EmergencyGateway gateway, Function<Session, Tranca> clientOf) {
     this.sessions = sessions;
     this.namespace = namespace;
     this.gateway = gateway;
     this.clientOf = clientOf;
-    this.locker = new ThreadLocker(sessions);
   }
 
   /** A session is open. */
@@ -67,9 +67,11 @@ public final class Connector implements AutoCloseable {
 
   /**
    * Waits for the lock, runs `work` on this thread, releases the lock, and returns the result of `work`. The lock excludes every other
-   * thread, also in this process. The lock is re-entrant only for calls of `withLock` that `work` makes on this thread.
+   * call, also in this process. A `withLock` inside `work` gets the same names again if it runs on this thread. On another thread,
+   * and on a worker of a ForkJoinPool, it needs {@link LockRequest#within(LockView)}.
    *
-   * @throws TrancaException `notHolder` or `sessionLost` if the lock was lost before `work` had ended
+   * @throws TrancaException `notHolder` or `sessionLost` if the lock was lost before `work` had ended; `lockInTransaction` inside
+   *     {@link Numbers#transaction} or a transaction of Spring
    */
   public <T, E extends Exception> T withLock(String name, LockedWork<T, E> work) throws E {
     return withLock(LockRequest.of(name), work);
@@ -82,12 +84,13 @@ public final class Connector implements AutoCloseable {
 
   /** Runs `work` as {@link #withLock(String, LockedWork)} does, with the names and options of the request. */
   public <T, E extends Exception> T withLock(LockRequest request, LockedWork<T, E> work) throws E {
-    return locker.withLock(request, work);
+    String owner = (request.user.isEmpty() ? "" : request.user + " ") + "(task " + lockCalls.incrementAndGet() + ")";
+    return new Locker(sessions, owner, Locker.Holder.ONLY_CALL).runBlock(request, work);
   }
 
   /** A user or thread. Each of its calls uses the session of that moment. */
   public Owner owner(String name) {
-    return new Owner(sessions, gateway, name, true);
+    return new Owner(sessions, gateway, name);
   }
 
   /** As {@link Tranca#lockLease}. */

@@ -28,6 +28,8 @@ public final class DrawnNumber {
   volatile NumberTable.Kept kept = NumberTable.Kept.NO;
   /** Null: this rollback is not counted yet. */
   private volatile Boolean keepsFailing;
+  /** The locks inside which the number was drawn. */
+  private final List<Lock> blocks = Enclosing.blocks();
   private final Numbers numbers;
   private final Connection connection;
   private final Map<String, Object> result;
@@ -66,9 +68,15 @@ public final class DrawnNumber {
 
   /**
    * Call it just before the COMMIT, on the thread of the transaction. The code
-   * `transactionLost`: the transaction of the draw has ended or failed, so roll back.
+   * `transactionLost`: the transaction of the draw has ended or failed, so roll back. Do the same after `notHolder`: the lock of
+   * an enclosing `withLock` is lost.
    */
   public void verify() {
+    verifyRow();
+    Lock.mustAllowCommit(blocks);
+  }
+
+  private void verifyRow() {
     kept = NumberTable.Kept.NO;
     if (isTakenBack) return;
     TrancaException lost = transactionLost(null);

@@ -19,24 +19,11 @@ final class Holding implements Holdable {
   /** Of a license or a reservation. */
   long id;
   long token;
-  /** A lock that re-entrant calls of its owner do not enter. */
-  boolean isAlone;
-  /** A grant that has entered such a lock, and so must be given back. */
-  volatile boolean isIntruder;
+  /** True for a lock that one call holds. Its owner can have several such locks on one shared name, told apart by token. */
+  boolean isOfCall;
   /** By {@link Guarantee#elapsedNs}; null: it has no time to live. */
   volatile Long expiresNs;
-  /**
-   * True for a re-entrant lock of {@link Owner#withLock}, which several threads of one owner may hold together. For deadlock
-   * detection, each lock request lists the locks that its thread already holds. A lock with this flag appears there by name (in
-   * the field `inside`), but not by fencing token (in the field `within`).
-   */
-  boolean isSharedByThreads;
-  /**
-   * The lock names that this grant had when it was taken. {@link ThreadLocks} reads them to list the locks that a thread
-   * holds. Only the thread that took the lock uses this list.
-   */
-  List<String> grantedNames;
-  /** The session that holds this resource. Null if this is the placeholder for a lock call with an empty list of names. */
+  /** The session that holds this resource. Null for a lock call that needs no name from the cluster. */
   final Session session;
   /** Null, {@link #GIVEN_BACK} or the reason of the loss. */
   private final AtomicReference<String> end = new AtomicReference<>();
@@ -80,6 +67,10 @@ final class Holding implements Holdable {
   /** False: it had ended before. */
   boolean giveBack() {
     return end.compareAndSet(null, GIVEN_BACK);
+  }
+
+  boolean isGivenBack() {
+    return GIVEN_BACK.equals(end.get());
   }
 
   /** The request that should give it back was not sent. */

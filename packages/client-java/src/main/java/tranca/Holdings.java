@@ -22,7 +22,6 @@ final class Holdings {
   private static final int CHECKED_MAX = 500;
   private static final Set<String> NOT_HELD = Set.of("notHolder", "unknownGrant", "reservationLost");
 
-  final Turns turns = new Turns((owner, name) -> find("lock", owner, name));
   /** By owner, and then by kind and name. */
   private final Map<String, Map<List<String>, Set<Holding>>> owners = new HashMap<>();
   private final TreeSet<Holding> expiring =
@@ -58,7 +57,6 @@ final class Holdings {
     if (pending.returns != null) drop(pending.returns);
     switch (pending.operation.name) {
       case "owner.release":
-        turns.refuseAll(owner);
         loseOwner(owner);
         break;
       case "code.release":
@@ -95,7 +93,6 @@ final class Holdings {
     Holding holding = pending.grants;
     holding.id = (Long) result.getOrDefault(holding.kind.equals("license") ? "grant" : "id", 0L);
     holding.token = (Long) result.getOrDefault("token", 0L);
-    holding.isAlone = holding.isAlone && ((List<?>) result.get("counts")).stream().allMatch(count -> count.equals(1L));
     int at = 0;
     for (String name : holding.names) {
       List<Holding> stale = isFirst(pending, result, at++) ? find(holding.kind, holding.owner, name) : List.of();
@@ -104,10 +101,8 @@ final class Holdings {
           .add(holding);
       // After a resume, the answer of a later grant of a lock can come first. Only an older token proves a loss.
       for (Holding other : stale) {
-        if (!holding.kind.equals("lock") || other.token < holding.token) lose(other, name, "unknown");
+        if (!holding.kind.equals("lock") || (!other.isOfCall && other.token < holding.token)) lose(other, name, "unknown");
       }
-      if (holding.isAlone) turns.setHeldAlone(holding.owner, name, true);
-      else if (holding.kind.equals("lock") && turns.isHeldAlone(holding.owner, name)) holding.isIntruder = true;
     }
     long expiresInMs = (Long) result.getOrDefault("expiresInMs", 0L);
     if (expiresInMs > 0) {
@@ -122,7 +117,7 @@ final class Holdings {
     switch (pending.grants.kind) {
       case "lock":
         List<?> counts = (List<?>) result.getOrDefault("counts", List.of());
-        return at < counts.size() && counts.get(at).equals(1L);
+        return !pending.grants.isOfCall && at < counts.size() && counts.get(at).equals(1L);
       case "semaphore":
         return Long.valueOf(((Number) pending.fields.get("permits")).longValue()).equals(result.get("held"));
       default:
@@ -160,8 +155,7 @@ final class Holdings {
     return expiring.isEmpty() ? mostNs : Math.min(mostNs, expiring.first().expiresNs - nowNs);
   }
 
-  void loseAll(String reason, RuntimeException forWaiters) {
-    turns.failAll(forWaiters);
+  void loseAll(String reason) {
     for (String owner : new ArrayList<>(owners.keySet())) of(owner).forEach(one -> lose(one, reason));
   }
 
@@ -180,7 +174,7 @@ final class Holdings {
       Map.Entry<Holding, String> entry = due.remove();
       Holding one = entry.getKey();
       checked.add(entry);
-      held.add(Map.of("kind", one.kind, "owner", one.owner, "name", entry.getValue(), "id", one.id));
+      held.add(Map.of("kind", one.kind, "owner", one.owner, "name", entry.getValue(), "id", one.isOfCall ? one.token : one.id));
     }
     check = new Pending("session.get", Map.of("session", session, "held", held));
     return check;
@@ -214,25 +208,21 @@ final class Holdings {
   /** A lock of several names is lost with one of them. The others stay the owner's until it is closed. */
   private void lose(Holding holding, String name, String reason) {
     holding.lose(reason);
-    if (drop(holding, name) && holding.kind.equals("lock")) turns.advance(holding.owner);
+    drop(holding, name);
   }
 
   private void drop(Holding holding) {
     for (String name : new ArrayList<>(holding.names)) drop(holding, name);
-    if (holding.kind.equals("lock")) turns.advance(holding.owner);
   }
 
-  /** False: it did not have the name any more. */
-  private boolean drop(Holding holding, String name) {
-    if (!holding.names.remove(name)) return false;
-    if (holding.isAlone) turns.setHeldAlone(holding.owner, name, false);
+  private void drop(Holding holding, String name) {
+    if (!holding.names.remove(name)) return;
     if (holding.expiresNs != null) expiring.remove(holding);
     if (holding.names.isEmpty()) unchecked.remove(holding);
     owners.computeIfPresent(holding.owner, (owner, keys) -> {
       keys.computeIfPresent(List.of(holding.kind, name), (key, all) -> all.remove(holding) && all.isEmpty() ? null : all);
       return keys.isEmpty() ? null : keys;
     });
-    return true;
   }
 
   private List<Holding> find(String kind, String owner, String name) {

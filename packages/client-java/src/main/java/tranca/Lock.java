@@ -1,34 +1,81 @@
 package tranca;
 
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /** One lock or several that were taken together. It is lost with any one of its names. */
 public final class Lock extends Held {
-  /** The owner had one of the names already. */
-  final boolean isReentry;
+  /** The names that the cluster has granted to this call. Without any, the lock has no session, and sends no request. */
+  final Set<String> ownNames;
+  /** The enclosing locks whose names this call uses without asking the cluster. */
+  final List<Lock> borrowed;
+  /** True until the program closes this lock, even if it is lost. */
+  volatile boolean isOpen = true;
+  volatile boolean isExclusive;
+  private final Caller caller;
+  /** The locks that this call was proven to be inside. */
+  private volatile List<Lock> parents;
+  /** The number of locks that use this lock's grant: this one, and those that have borrowed it. The last one releases it. */
+  private final AtomicInteger users = new AtomicInteger(1);
 
-  Lock(Session session, Holding holding, Map<String, Object> fields, Map<String, Object> result) {
-    super(session, holding, "lock.release", fields, result);
-    isReentry = ((List<?>) result.getOrDefault("counts", List.of())).stream().anyMatch(count -> (Long) count > 1);
+  Lock(Caller caller, Holding holding, List<String> names, String mode, Map<String, Object> result, List<Lock> parents, List<Lock> borrowed) {
+    super(holding.session, holding, "lock.release", Map.of("owner", holding.owner, "names", names, "token", holding.token, "mode", mode), result);
+    this.caller = caller;
+    this.ownNames = new LinkedHashSet<>(names);
+    this.isExclusive = mode.equals("exclusive");
+    this.parents = parents;
+    this.borrowed = borrowed;
   }
 
-  /** Returns the lock for an empty list of names. That lock has no session, and sends no request. */
-  static Lock empty(String owner) {
-    return new Lock(null, new Holding(null, "lock", owner, List.of()), Map.of(), Map.of());
+  @Override
+  public long token() {
+    return used().stream().mapToLong(lock -> lock.holding.token).max().orElseThrow();
+  }
+
+  @Override
+  public boolean isHeld() {
+    return isOpen && used().stream().allMatch(lock -> lock.holding.isHeld());
+  }
+
+  @Override
+  public CompletionStage<String> whenLost() {
+    if (borrowed.isEmpty()) return super.whenLost();
+    CompletableFuture<String> lost = new CompletableFuture<>();
+    for (Lock lock : used()) lock.holding.whenLost().thenAccept(lost::complete);
+    return lost.minimalCompletionStage();
+  }
+
+  @Override
+  public String lossReason() {
+    return used().stream().map(lock -> lock.holding.lossReason()).filter(Objects::nonNull).findFirst().orElse(null);
   }
 
   /**
-   * Exclusive becomes shared: others read as well, and nobody gets in between. The name stays exclusive while the owner has another
-   * exclusive lock on it.
+   * Exclusive becomes shared: others read as well, and nobody gets in between. A re-entrant name stays exclusive while its owner has
+   * another exclusive lock on it. Names of an enclosing lock do not change.
+   *
+   * @throws TrancaException `invalid` while a call within this lock uses its names
    */
   public void downgrade() {
     if (session == null) return;
     // The grants of one owner may share a token, so each request names the mode that this grant has now.
     closing.lock();
     try {
-      if (isReleased) throw new RefusedException("lock.downgrade", "notHolder", Map.of("name", ((List<?>) fields.get("names")).get(0)));
+      if (!isOpen) throw new RefusedException("lock.downgrade", "notHolder", Map.of("name", ownNames.iterator().next()));
+      // Cleared before the users are counted: a call that borrows the lock meanwhile is either counted, or finds it shared.
+      isExclusive = false;
+      if (users.get() > 1) {
+        isExclusive = fields.get("mode").equals("exclusive");
+        throw new TrancaException("invalid", "lock.downgrade: a call within this lock still uses its names: wait for that call first");
+      }
       request("lock.downgrade");
       fields.put("mode", "shared");
     } finally {
@@ -36,20 +83,86 @@ public final class Lock extends Held {
     }
   }
 
+  /** Returns true if this lock was taken through `other`, or through a connector and its session. */
+  boolean isOf(Caller other) {
+    return caller == other || caller.current() == other.current();
+  }
+
+  /** Returns the locks that this one has borrowed, and then this one. */
+  List<Lock> used() {
+    List<Lock> used = new ArrayList<>(borrowed);
+    used.add(this);
+    return used;
+  }
+
+  /** Adds the locks that stay held while a call runs within this one, with the innermost last. */
+  void addProvenTo(Set<Lock> proven) {
+    if (!isOpen || proven.contains(this)) return;
+    for (Lock parent : parents) parent.addProvenTo(proven);
+    proven.addAll(used());
+  }
+
+  /** Adds a user of this lock's grant. Returns false if the last one has left. */
+  boolean lend() {
+    return users.getAndUpdate(count -> count == 0 ? 0 : count + 1) > 0;
+  }
+
+  /** Throws if this lock's own grant was lost: the error with which the session has ended, or else the refusal `notHolder`. */
+  void mustNotBeLost() {
+    String reason = holding.lossReason();
+    if (reason == null) return;
+    throw session.hasEnded() ? session.endError() : new RefusedException("lock.acquire", "notHolder", Map.of("reason", reason));
+  }
+
+  /** Throws if the work of one of these blocks still runs, although another call may have got its lock. */
+  static void mustAllowCommit(List<Lock> blocks) {
+    for (Lock block : blocks) {
+      for (Lock lock : block.used()) {
+        // `isOpen` is read last, so that a block that ends normally at this moment fails nothing.
+        if (lock.session == null || lock.holding.isHeld() || !block.isOpen) continue;
+        String name = lock.ownNames.iterator().next();
+        String reason = Objects.requireNonNullElse(lock.holding.lossReason(), "unknown");
+        throw new RefusedException(Mistake.of("lockLost", name), Map.of("name", name, "reason", reason));
+      }
+    }
+  }
+
   @Override
   void giveBack() {
+    // A `close` that is repeated after an error has already ended its uses.
+    int uses = isOpen ? 1 : 0;
+    isOpen = false;
+    parents = List.of();
+    TrancaException failure = leave(used(), uses);
+    if (failure != null) throw failure;
+  }
+
+  /** Ends uses of each of these locks, and releases the grants that nobody uses any more. Returns the first error, or null. */
+  static TrancaException leave(List<Lock> locks, int uses) {
+    TrancaException failure = null;
+    for (Lock lock : locks) {
+      try {
+        if (lock.users.addAndGet(-uses) > 0) lock.mustNotBeLost();
+        else if (lock.session == null) lock.holding.giveBack();
+        else if (!lock.holding.isGivenBack()) lock.releaseGrant();
+      } catch (TrancaException error) {
+        if (failure == null) failure = error;
+      }
+    }
+    return failure;
+  }
+
+  private void releaseGrant() {
     try {
-      if (session == null) holding.giveBack();
-      else super.giveBack();
+      super.giveBack();
     } catch (RefusedException refusal) {
-      List<?> names = (List<?>) fields.get("names");
       // The cluster releases all names or none.
-      if (refusal.code().equals("notHolder") && names.size() > 1) names.forEach(this::giveBackIfHeld);
+      if (refusal.code().equals("notHolder") && ownNames.size() > 1) ownNames.forEach(this::giveBackIfHeld);
       throw refusal;
     }
   }
 
-  private void giveBackIfHeld(Object name) {
+  private void giveBackIfHeld(String name) {
     Map<String, Object> one = new HashMap<>(fields);
     one.put("names", List.of(name));
     try {

@@ -16,6 +16,7 @@ import java.util.UUID;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * An exclusive lock that is held for a time, whatever becomes of the process. It survives {@code close()} and a crash.
@@ -33,7 +34,7 @@ public final class LockLease {
   private static final int KEY_SIZE = 16;
   private static final long TTL_MS = 2_000;
   private static final Duration DURATION_MAX = Duration.ofHours(24);
-  private static final long HEARTBEAT_MS = 500;
+  private static final long HEARTBEAT_NS = TimeUnit.MILLISECONDS.toNanos(500);
   /** The session may end between two steps, for example in a change of leader. A call that does not wait begins anew so often. */
   private static final int TRIES_MAX = 3;
   private static final Set<String> BUSY = Set.of("held", "timeout", "lockDelay");
@@ -42,35 +43,35 @@ public final class LockLease {
   private final Caller caller;
   private final String namespace;
   private final List<String> names;
-  private final String key;
-  private final byte[] sessionKey;
+  private final boolean isKeyGiven;
+  /** True once an `acquire` has used the first key. */
+  private final AtomicBoolean isKeyUsed = new AtomicBoolean();
+  private volatile String key;
   private volatile long token;
 
   LockLease(Caller caller, String namespace, String... names) {
-    this(caller, namespace, List.of(names), UUID.randomUUID().toString());
+    this(caller, namespace, List.of(names), UUID.randomUUID().toString(), false);
   }
 
-  private LockLease(Caller caller, String namespace, List<String> names, String key) {
+  private LockLease(Caller caller, String namespace, List<String> names, String key, boolean isKeyGiven) {
     if (names.isEmpty()) throw new IllegalArgumentException("names: none is given, expected at least one");
     if (key == null || key.isEmpty()) throw new IllegalArgumentException("key: it is null or empty, expected a text");
     this.caller = caller;
     this.namespace = namespace;
     this.names = List.copyOf(new LinkedHashSet<>(names));
     this.key = key;
-    String identity = namespace + "\0" + key + "\0" + String.join("\0", new TreeSet<>(names));
-    try {
-      sessionKey = Arrays.copyOf(MessageDigest.getInstance("SHA-256").digest(identity.getBytes(StandardCharsets.UTF_8)), KEY_SIZE);
-    } catch (NoSuchAlgorithmException error) {
-      throw new IllegalStateException("every Java platform has SHA-256", error);
-    }
+    this.isKeyGiven = isKeyGiven;
   }
 
   /** The same names with this key, which is any text. Objects with the same names and key are the same holder, in every process. */
   public LockLease withKey(String key) {
-    return new LockLease(caller, namespace, names, key);
+    return new LockLease(caller, namespace, names, key, true);
   }
 
-  /** By default a new random one. With it and the names, another process of the same client name renews or releases the lease. */
+  /**
+   * With the key and the names, another process of the same client name renews or releases the lease. Without {@link #withKey}, the
+   * key is random, and changes with each later `acquire` that succeeds.
+   */
   public String key() {
     return key;
   }
@@ -90,9 +91,9 @@ public final class LockLease {
   }
 
   /**
-   * Takes all names or none, for `duration` from the grant: at least 2 s, and at most 24 h. If this key has the lease already, its
-   * time begins anew. Refused `held`, or `timeout` when the wait is over. After an error that is no refusal, the lease may be held:
-   * {@link #release} ends it.
+   * Takes all names or none, for `duration` from the grant: at least 2 s, and at most 24 h. If a given key has the lease already, its
+   * time begins anew. Without {@link #withKey}, each call is a new holder, so prolong a lease with {@link #renew}. Refused `held`, or
+   * `timeout` when the wait is over. After an error that is no refusal, the lease may be held: {@link #release} ends it.
    */
   public void acquire(Duration duration, Duration wait) {
     Map<String, Object> terms = terms(duration);
@@ -100,12 +101,14 @@ public final class LockLease {
     for (String name : names) locks.add(Map.of("name", name, "mode", "exclusive"));
     long waitMs = Owner.msOf(wait);
     long startedNs = System.nanoTime();
+    String holder = isKeyUsed.getAndSet(true) && !isKeyGiven ? UUID.randomUUID().toString() : key;
     for (int tries = 1; ; tries++) {
-      long session = begin();
+      Map<String, Object> session = begin(holder);
       long leftMs = waitMs <= 0 ? waitMs : Owner.restOf(waitMs, startedNs);
       try {
         awaitGrant(session, Map.of("owner", HOLDER, "locks", locks, "waitMs", leftMs));
-        // An interrupt no longer ends the call: its error would hide a lease of hours.
+        key = holder;
+        // From here on, an interrupt does not end the call: its error would hide a lease of hours.
         token = (Long) ask(session, "lock.lease", terms).get("token");
         return;
       } catch (RefusedException refusal) {
@@ -137,12 +140,12 @@ public final class LockLease {
    */
   public void renew(Duration duration) {
     Map<String, Object> terms = terms(duration.isNegative() || duration.isZero() ? Duration.ofMillis(1) : duration);
-    token = prolong(begin(), terms);
+    token = prolong(begin(key), terms);
   }
 
   /** Frees what this key still holds. False if that was not every name. The lease of another key stays. */
   public boolean release() {
-    long session = begin();
+    Map<String, Object> session = begin(key);
     boolean wasHeld = true;
     try {
       // If this proves that it is held, the lease ends within two seconds even if the next request is lost.
@@ -167,7 +170,7 @@ public final class LockLease {
   }
 
   /** Gives the token. */
-  private long prolong(long session, Map<String, Object> terms) {
+  private long prolong(Map<String, Object> session, Map<String, Object> terms) {
     try {
       return (Long) ask(session, "lock.lease", terms).get("token");
     } catch (RefusedException refusal) {
@@ -176,24 +179,30 @@ public final class LockLease {
     }
   }
 
-  /** Finds the session of the lease, or opens it. */
-  private long begin() {
-    Map<String, Object> terms = Map.of("key", sessionKey, "client", HOLDER, "installation", "production", "ttlMs", TTL_MS);
-    return (Long) caller.request("session.begin", terms).get("session");
+  /** Finds the session of this key's lease, or opens it. Returns the fields `session` and `key` of its requests. */
+  private Map<String, Object> begin(String holder) {
+    String identity = namespace + "\0" + holder + "\0" + String.join("\0", new TreeSet<>(names));
+    try {
+      byte[] sessionKey = Arrays.copyOf(MessageDigest.getInstance("SHA-256").digest(identity.getBytes(StandardCharsets.UTF_8)), KEY_SIZE);
+      Map<String, Object> terms = Map.of("key", sessionKey, "client", HOLDER, "installation", "production", "ttlMs", TTL_MS);
+      return Map.of("session", caller.request("session.begin", terms).get("session"), "key", sessionKey);
+    } catch (NoSuchAlgorithmException error) {
+      throw new IllegalStateException("every Java platform has SHA-256", error);
+    }
   }
 
-  private Map<String, Object> ask(long session, String operation, Map<String, Object> fields) {
+  private Map<String, Object> ask(Map<String, Object> session, String operation, Map<String, Object> fields) {
     Session carrier = caller.live(Wait.UNINTERRUPTIBLE);
     return carrier.await(send(carrier, session, operation, fields), Wait.UNINTERRUPTIBLE);
   }
 
   /** A request keeps its place in the queue only while its session gives signs of life. */
-  private void awaitGrant(long session, Map<String, Object> fields) {
+  private void awaitGrant(Map<String, Object> session, Map<String, Object> fields) {
     Session carrier = caller.live(Wait.INTERRUPTIBLE);
     Pending request = send(carrier, session, "lock.acquire", fields);
     for (Pending beat = null; ; ) {
       try {
-        request.answer.get(HEARTBEAT_MS, TimeUnit.MILLISECONDS);
+        Wait.INTERRUPTIBLE.atMost(HEARTBEAT_NS).on(request.answer);
         return;
       } catch (TimeoutException stillWaiting) {
         carrier.checkWhileWaiting(request);
@@ -207,10 +216,11 @@ public final class LockLease {
     }
   }
 
-  private Pending send(Session carrier, long session, String operation, Map<String, Object> fields) {
+  private Pending send(Session carrier, Map<String, Object> session, String operation, Map<String, Object> fields) {
     byte[] request = new byte[KEY_SIZE];
     RANDOM.nextBytes(request);
-    Pending call = new Pending(operation, fields).carriedTo(Map.of("session", session, "key", sessionKey, "request", request));
+    Map<String, Object> to = Map.of("session", session.get("session"), "key", session.get("key"), "request", request);
+    Pending call = new Pending(operation, fields).carriedTo(to);
     carrier.mustNotBeDown(call);
     carrier.submit(call);
     return call;

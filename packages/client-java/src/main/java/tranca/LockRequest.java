@@ -24,12 +24,20 @@ public final class LockRequest {
   final Duration waitLimit;
   /** The lock mode: `exclusive` or `shared`. */
   final String mode;
+  /** The enclosing lock that the program has passed, or null. */
+  final Lock within;
+  /** True after {@link #withinNothing}. */
+  final boolean isDetached;
+  final boolean guardsRows;
 
-  private LockRequest(List<String> names, String user, Duration waitLimit, String mode) {
+  private LockRequest(List<String> names, String user, Duration waitLimit, String mode, Lock within, boolean isDetached, boolean guardsRows) {
     this.names = names;
     this.user = user;
     this.waitLimit = waitLimit;
     this.mode = mode;
+    this.within = within;
+    this.isDetached = isDetached;
+    this.guardsRows = guardsRows;
   }
 
   /** Returns a request for exclusive locks on all these names, which waits until the names are free. */
@@ -40,23 +48,61 @@ public final class LockRequest {
   /** Returns a request for exclusive locks on all these names. A repeated name counts once, and an empty list locks nothing. */
   public static LockRequest of(Collection<String> names) {
     for (String name : names) Objects.requireNonNull(name, "lock: null, expected a name");
-    return new LockRequest(List.copyOf(new LinkedHashSet<>(names)), "", Owner.FOREVER, "exclusive");
+    return new LockRequest(List.copyOf(new LinkedHashSet<>(names)), "", Owner.FOREVER, "exclusive", null, false, true);
   }
 
   /** Names the user whom the monitor shows as the holder, in at most 200 bytes. Two threads of one user still exclude each other. */
   public LockRequest user(String user) {
     int size = Objects.requireNonNull(user, "user: null, expected a name").getBytes(StandardCharsets.UTF_8).length;
     if (size > USER_SIZE_MAX) throw new IllegalArgumentException("user: " + size + " bytes, expected at most " + USER_SIZE_MAX);
-    return new LockRequest(names, user, waitLimit, mode);
+    return new LockRequest(names, user, waitLimit, mode, within, isDetached, guardsRows);
   }
 
   /** Limits the wait for the locks. The call is refused with `timeout` after this time, or with `held` if the time is zero. */
   public LockRequest waitAtMost(Duration wait) {
-    return new LockRequest(names, user, Objects.requireNonNull(wait, "wait: null, expected a duration"), mode);
+    return new LockRequest(names, user, Objects.requireNonNull(wait, "wait: null, expected a duration"), mode, within, isDetached, guardsRows);
   }
 
   /** Asks for shared locks: other threads may share the names at the same time, but no thread holds them exclusively. */
   public LockRequest shared() {
-    return new LockRequest(names, user, waitLimit, "shared");
+    return new LockRequest(names, user, waitLimit, "shared", within, isDetached, guardsRows);
+  }
+
+  /**
+   * Says that the call is part of this lock's work. The call gets the lock's names again without waiting, also on another thread.
+   * Parallel calls that pass the same lock do not exclude each other on its names.
+   */
+  public LockRequest within(LockView lock) {
+    return within(lock == null ? null : lock.lock);
+  }
+
+  /** As {@link #within(LockView)}, for a lock of {@link Owner#lock}. */
+  public LockRequest within(Lock lock) {
+    return nested(Objects.requireNonNull(lock, "within: null, expected a lock, or a call of withinNothing"), false);
+  }
+
+  /**
+   * Says that the call has nothing to do with the locks and the transaction inside which its thread was started, nor with the other
+   * locks of its owner. Use it in a job that a lock's work starts, and does not wait for.
+   */
+  public LockRequest withinNothing() {
+    return nested(null, true);
+  }
+
+  /**
+   * With false, the call is permitted inside a transaction. The lock then ends before the COMMIT, so it must guard something other
+   * than the rows of that transaction, such as a file.
+   */
+  public LockRequest guardsRows(boolean guardsRows) {
+    return new LockRequest(names, user, waitLimit, mode, within, isDetached, guardsRows);
+  }
+
+  /** Takes `within` and `withinNothing` from the other request, unless this one has either. */
+  LockRequest orNestedAs(LockRequest other) {
+    return within != null || isDetached ? this : nested(other.within, other.isDetached);
+  }
+
+  private LockRequest nested(Lock within, boolean isDetached) {
+    return new LockRequest(names, user, waitLimit, mode, within, isDetached, guardsRows);
   }
 }

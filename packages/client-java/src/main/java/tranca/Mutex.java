@@ -25,22 +25,24 @@ public final class Mutex implements java.util.concurrent.locks.Lock {
   /** Numbers the owners. Each lock and unlock writes it, which orders memory between threads of different clients too. */
   private static final AtomicLong TURNS = new AtomicLong();
 
-  /** What the threads of one client hold, by thread and name. */
+  /** What the threads of one client hold, by {@link Threads#currentTask} and name. */
   static final class Entries {
-    private final Map<Map.Entry<Thread, String>, Entry> all = new ConcurrentHashMap<>();
+    private final Map<Map.Entry<Object, String>, Entry> all = new ConcurrentHashMap<>();
   }
 
   private static final class Entry {
     final Lock lock;
+    final Enclosing enclosing;
     long depth = 1;
 
     Entry(Lock lock) {
       this.lock = lock;
+      this.enclosing = new Enclosing(Enclosing.Kind.MUTEX, lock);
     }
   }
 
   private final Caller session;
-  private final Map<Map.Entry<Thread, String>, Entry> entries;
+  private final Map<Map.Entry<Object, String>, Entry> entries;
   private final String name;
 
   Mutex(Caller session, Entries entries, String name) {
@@ -82,6 +84,7 @@ public final class Mutex implements java.util.concurrent.locks.Lock {
     if (--entry.depth > 0) return;
     entries.remove(key());
     TURNS.incrementAndGet();
+    entry.enclosing.close();
     entry.lock.close();
   }
 
@@ -110,12 +113,9 @@ public final class Mutex implements java.util.concurrent.locks.Lock {
   }
 
   private boolean acquire(Duration queued, Wait wait) {
-    // Each attempt has its own owner, so the cluster never takes it for the re-entry of another one.
-    Owner owner = new Owner(session, "mutex#" + TURNS.incrementAndGet());
+    Locker locker = new Locker(session, "mutex#" + TURNS.incrementAndGet(), Locker.Holder.ONLY_CALL);
     try {
-      Lock lock = owner.lock("exclusive", queued, wait, name);
-      ThreadLocks.remember(lock.holding, name);
-      entries.put(key(), new Entry(lock));
+      entries.put(key(), new Entry(locker.takeHandle(LockRequest.of(name).waitAtMost(queued), wait)));
       TURNS.incrementAndGet();
       return true;
     } catch (TrancaException error) {
@@ -130,7 +130,7 @@ public final class Mutex implements java.util.concurrent.locks.Lock {
     return entry;
   }
 
-  private Map.Entry<Thread, String> key() {
-    return Map.entry(Thread.currentThread(), name);
+  private Map.Entry<Object, String> key() {
+    return Map.entry(Threads.currentTask(), name);
   }
 }

@@ -24,6 +24,8 @@ final class NumberTransaction implements Numbers.Draw {
   private final Connection connection;
   /** The library has taken the connection from the pool. */
   private final boolean isPooled;
+  /** The locks inside which the transaction has begun. It does not commit if one of them is lost. */
+  private final List<Lock> blocks = Enclosing.blocks();
   /** The work may draw from other threads. A monitor would pin virtual ones. */
   private final ReentrantLock guard = new ReentrantLock();
   /** All that must be settled, also those that were passed over. */
@@ -62,7 +64,10 @@ final class NumberTransaction implements Numbers.Draw {
     connection.setAutoCommit(false);
     try {
       table.mark(connection);
-      T result = work.run(this);
+      T result;
+      try (Enclosing inside = new Enclosing(Enclosing.Kind.TRANSACTION, null)) {
+        result = work.run(this);
+      }
       close();
       commit();
       return result;
@@ -142,8 +147,9 @@ final class NumberTransaction implements Numbers.Draw {
   private void commit() throws SQLException {
     // The proxy of a framework may have work of its own before the COMMIT.
     boolean isOneTrip = reconnectTo != null && id != null && lost == null && reserved.stream().allMatch(number -> number.isOutermost);
+    if (!isOneTrip) verify();
+    Lock.mustAllowCommit(blocks);
     if (isOneTrip) verifyAndCommit();
-    else verify();
     isUncertain = true;
     // After the one trip, this only informs the pool.
     connection.commit();

@@ -37,7 +37,7 @@ public final class Numbers implements AutoCloseable {
    * The owner that the cluster records for a document number if the application draws it without naming an owner. This object
    * only supplies the name, so its session is null: requests use the session of the `Numbers` object.
    */
-  private static final Owner DEFAULT_OWNER = new Owner(null, "tranca.numbers");
+  private static final Owner DEFAULT_OWNER = new Owner(null, null, "tranca.numbers");
   /**
    * The number of digits of a sequence that is created automatically, when a number is drawn from it without a definition.
    */
@@ -125,7 +125,7 @@ public final class Numbers implements AutoCloseable {
    * confirmations to its next draw.
    *
    * @throws TrancaException `transactionLost` if the work went on after its transaction had ended or failed; `nestedTransaction`
-   *     if this thread is in a transaction already
+   *     if this thread is in a transaction already; `notHolder` if the lock of an enclosing `withLock` is lost
    */
   public <T, E extends Exception> T transaction(ConnectionWork<T, E> work) throws SQLException, E {
     if (ENTERED.contains(thisThread()) || Spring.holdsConnection(pool) || Spring.holdsConnection(tracked)) throw nested();
@@ -177,7 +177,7 @@ public final class Numbers implements AutoCloseable {
   }
 
   private Object thisThread() {
-    return List.of(Thread.currentThread(), pool);
+    return List.of(Threads.currentTask(), pool);
   }
 
   private static TrancaException nested() {
@@ -368,6 +368,7 @@ public final class Numbers implements AutoCloseable {
 
   /** From one to `count` numbers. */
   private List<DrawnNumber> reserve(Connection connection, Owner owner, Sequence sequence, int count, long ttlMs) {
+    Lock.mustAllowCommit(Enclosing.blocks());
     Map<String, Object> asked = owner.fields(sequence);
     asked.putAll(Map.of("ttlMs", ttlMs, "database", table.id));
     if (count > 1) asked.put("count", count);

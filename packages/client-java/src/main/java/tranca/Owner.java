@@ -4,7 +4,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -19,30 +18,21 @@ public final class Owner implements AutoCloseable {
   public static final Duration FOREVER = Duration.ofMillis(-1);
 
   private static final int PAGE = 1_000;
-  /** So often the cluster may say that the owner has a lock of which this client knows nothing. */
-  private static final int UNEXPLAINED_MAX = 2;
 
   final Caller session;
   /** Null: there is none. */
   private final EmergencyGateway gateway;
   private final String name;
   private final boolean isReentrant;
-  /**
-   * True if {@link #withLock} has made this object, as a copy of the application's `Owner`. A lock that is taken through the copy
-   * is released by the same thread, and never handed to another.
-   */
-  private final boolean isForBlock;
+  /** A request without names, which has the `within` of this object's lock calls. */
+  private final LockRequest nesting;
 
-  Owner(Caller session, String name) {
-    this(session, null, name, true);
+  Owner(Caller session, EmergencyGateway gateway, String name) {
+    this(session, gateway, name, false, LockRequest.of());
   }
 
-  Owner(Caller session, EmergencyGateway gateway, String name, boolean isReentrant) {
-    this(session, gateway, name, isReentrant, false);
-  }
-
-  private Owner(Caller session, EmergencyGateway gateway, String name, boolean isReentrant, boolean isForBlock) {
-    this.isForBlock = isForBlock;
+  private Owner(Caller session, EmergencyGateway gateway, String name, boolean isReentrant, LockRequest nesting) {
+    this.nesting = nesting;
     this.gateway = gateway;
     this.isReentrant = isReentrant;
     this.session = session;
@@ -54,11 +44,26 @@ public final class Owner implements AutoCloseable {
   }
 
   /**
-   * The same owner. With false, its locks also exclude its own threads, such as two requests of one user: the second one waits,
-   * in either form, and gets a new token. Default: true, so the owner enters a lock that it has.
+   * Returns the same owner. With true, the owner holds its locks instead of each call. It then gets a name again at once, on any
+   * thread, if it has taken that name re-entrantly. Use it only for an owner that does one thing at a time. Default: false.
    */
   public Owner reentrant(boolean isReentrant) {
-    return new Owner(session, gateway, name, isReentrant);
+    return new Owner(session, gateway, name, isReentrant, nesting);
+  }
+
+  /** Returns the same owner, whose lock calls and chains have {@link LockRequest#within(LockView)}. */
+  public Owner within(LockView lock) {
+    return new Owner(session, gateway, name, isReentrant, nesting.within(lock));
+  }
+
+  /** Returns the same owner, whose lock calls and chains have {@link LockRequest#within(Lock)}. */
+  public Owner within(Lock lock) {
+    return new Owner(session, gateway, name, isReentrant, nesting.within(lock));
+  }
+
+  /** Returns the same owner, whose lock calls and chains have {@link LockRequest#withinNothing}. */
+  public Owner withinNothing() {
+    return new Owner(session, gateway, name, isReentrant, nesting.withinNothing());
   }
 
   /** Gives back everything that the owner holds, and ends what it waits for. */
@@ -76,7 +81,7 @@ public final class Owner implements AutoCloseable {
 
   /**
    * Takes one lock or several, all or none, and waits until they are free. A repeated name counts once. A call without names
-   * locks nothing.
+   * locks nothing. The lock excludes every other call, also those of this owner and this thread.
    */
   public Lock lock(String... names) {
     return lock(FOREVER, names);
@@ -84,23 +89,17 @@ public final class Owner implements AutoCloseable {
 
   /** Refused `timeout` when the wait is over, and `held` with the holders if it is zero. */
   public Lock lock(Duration wait, String... names) {
-    return lock("exclusive", wait, Wait.INTERRUPTIBLE, names);
+    return lock(LockRequest.of(names).waitAtMost(wait));
   }
 
   /** Others may share it at the same time; nobody has it exclusively. */
   public Lock lockShared(Duration wait, String... names) {
-    return lock("shared", wait, Wait.INTERRUPTIBLE, names);
+    return lock(LockRequest.of(names).waitAtMost(wait).shared());
   }
 
-  /**
-   * Runs `work` while this owner holds the locks. Unlike with {@link #lock}, the cluster learns which thread holds a re-entrant lock.
-   * So threads that share an owner and nest their locks in one fixed order never get `deadlock`. The `user` of the request is ignored.
-   */
+  /** As {@link Connector#withLock(LockRequest, Connector.LockedWork)}, in the name of this owner. The `user` of the request is ignored. */
   public <T, E extends Exception> T withLock(LockRequest request, Connector.LockedWork<T, E> work) throws E {
-    Owner forBlock = new Owner(session, gateway, name, isReentrant, true);
-    try (Lock lock = forBlock.lock(request.mode, request.waitLimit, Wait.INTERRUPTIBLE, request.names.toArray(new String[0]))) {
-      return work.run(new LockView(List.of(lock)));
-    }
+    return locker().runBlock(request.orNestedAs(nesting), work);
   }
 
   /**
@@ -125,95 +124,16 @@ public final class Owner implements AutoCloseable {
     return wait.isNegative() ? 0 : wait.plusNanos(999_999).toMillis();
   }
 
-  Lock lock(String mode, Duration wait, Wait patience, String... names) {
-    if (names.length == 0) return Lock.empty(name);
-    String[] distinct = names.length == 1 ? names : new LinkedHashSet<>(Arrays.asList(names)).toArray(new String[0]);
-    Lock lock = lock(isReentrant ? Turns.Form.REENTRANT : Turns.Form.ALONE, mode, wait, patience, distinct);
-    if (isReentrant && isForBlock) {
-      lock.holding.isSharedByThreads = true;
-      ThreadLocks.remember(lock.holding, distinct);
-    }
-    return lock;
+  private Lock lock(LockRequest request) {
+    return locker().takeHandle(request.orNestedAs(nesting), Wait.INTERRUPTIBLE);
   }
 
-  private Lock lock(Turns.Form form, String mode, Duration wait, Wait patience, String... names) {
-    Session live = session.live(patience);
-    long startedNs = System.nanoTime();
-    // Made first in any case: a wrong name is refused before a wait.
-    Pending request = lockRequest(live, form, mode, msOf(wait), names);
-    if (form == Turns.Form.REENTRANT && Arrays.stream(names).noneMatch(one -> live.isHeldAlone(name, one))) {
-      Lock lock = lockOf(request, mode, patience, names);
-      if (!request.grants.isIntruder) return lock;
-      lock.close();
-    }
-    return lockInTurn(live, form, mode, msOf(wait), startedNs, patience, names);
-  }
-
-  private Lock lockInTurn(Session live, Turns.Form form, String mode, long waitMs, long startedNs, Wait patience, String... names) {
-    boolean holdsLocks = !ThreadLocks.namesOf(live).isEmpty();
-    Turns.Turn turn = new Turns.Turn(name, List.of(names), form, waitMs != 0, ThreadLocks.tokensOf(live, name), holdsLocks);
-    Pending request = null;
-    try {
-      for (int unexplained = 0; unexplained <= UNEXPLAINED_MAX; unexplained = turn.obstacle == null && !turn.hasRival ? unexplained + 1 : 0) {
-        turn.obstacle = null;
-        Wait limited = waitMs <= 0 ? patience : patience.atMost(TimeUnit.MILLISECONDS.toNanos(restOf(waitMs, startedNs)));
-        if (!live.enter(turn, limited)) throw turn.refusal("timeout");
-        request = lockRequest(live, form, mode, waitMs <= 0 ? waitMs : restOf(waitMs, startedNs), names);
-        request.grants.isAlone = form == Turns.Form.ALONE;
-        Lock lock;
-        try {
-          lock = lockOf(request, mode, patience, names);
-        } catch (RefusedException refusal) {
-          // If another thread of the same owner got one of the locks first, in shared mode, the cluster refuses this request. Try
-          // again in that case, so that this call waits in the client's queue until that thread releases the lock.
-          if (turn.hasRival && turn.mayWait && List.of("upgrade", "held").contains(refusal.code())) continue;
-          throw refusal;
-        }
-        if (!(form == Turns.Form.REENTRANT ? request.grants.isIntruder : lock.isReentry)) {
-          if (form != Turns.Form.REENTRANT) ThreadLocks.remember(request.grants, names);
-          return lock;
-        }
-        // Another call of the owner was on its way.
-        lock.close();
-      }
-      throw turn.refusal("held");
-    } finally {
-      live.leave(turn, request);
-    }
+  private Locker locker() {
+    return new Locker(session, name, isReentrant ? Locker.Holder.OWNER : Locker.Holder.CALL);
   }
 
   static long restOf(long waitMs, long startedNs) {
     return Math.max(1, waitMs - TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startedNs));
-  }
-
-  private Pending lockRequest(Session live, Turns.Form form, String mode, long waitMs, String... names) {
-    List<Object> locks = new ArrayList<>();
-    for (String one : names) {
-      locks.add(Map.of("name", Objects.requireNonNull(one, "lock: null, expected a name"), "mode", mode));
-    }
-    Map<String, Object> asked = new HashMap<>(Map.of("owner", name, "locks", locks, "waitMs", waitMs));
-    if (form != Turns.Form.REENTRANT) asked.put("ofTask", true);
-    // The request's field `scoped` tells the cluster that the client knows which thread holds this lock. The client does not know
-    // that for a re-entrant lock from the method `lock`, because such a lock may be handed to another thread.
-    boolean isScoped = form != Turns.Form.REENTRANT || isForBlock;
-    if (isScoped) asked.put("scoped", true);
-    List<Long> within = ThreadLocks.tokensOf(live, name);
-    // An empty list says that the thread holds nothing.
-    if (!within.isEmpty() || form != Turns.Form.REENTRANT) asked.put("within", within);
-    if (waitMs != 0) {
-      List<String> inside = ThreadLocks.namesOf(live, names);
-      if (isScoped || !inside.isEmpty()) asked.put("inside", inside);
-    }
-    return granting(live, "lock.acquire", asked, "lock", names);
-  }
-
-  private Lock lockOf(Pending request, String mode, Wait patience, String... names) {
-    Session live = request.grants.session;
-    Map<String, Object> result = live.request(request, patience);
-    Map<String, Object> held = fields("names", List.of(names));
-    held.put("token", result.get("token"));
-    held.put("mode", mode);
-    return new Lock(live, request.grants, held, result);
   }
 
   /** A request whose grant is followed until it is given back or lost. */
@@ -325,10 +245,13 @@ public final class Owner implements AutoCloseable {
     Map<String, Object> scope = Fields.of(sequence.fields.get("scope"));
     String chain = "sequence " + sequence.fields.get("name");
     String queue = scoped(chain, (String) scope.get("company"), (String) scope.get("branch"));
-    try (Lock turn = lock(Turns.Form.CHAIN, "exclusive", wait, Wait.INTERRUPTIBLE, queue); ReservedNumber number = reserve(sequence)) {
-      number.link(document.make(number));
-      return number;
-    }
+    // The lock guards the chain in the cluster, and no rows, so it is also right inside a transaction.
+    return reentrant(false).withLock(LockRequest.of(queue).waitAtMost(wait).guardsRows(false), lock -> {
+      try (ReservedNumber number = reserve(sequence)) {
+        number.link(document.make(number));
+        return number;
+      }
+    });
   }
 
   /**

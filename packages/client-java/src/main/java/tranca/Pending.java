@@ -2,6 +2,7 @@ package tranca;
 
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -74,6 +75,16 @@ final class Pending {
   /** The cluster keeps its answer until this session acknowledges it. */
   boolean needsAck() {
     return operation.isCommand && !isDetached;
+  }
+
+  /** Returns true if it asks for a lock that is a holder of its own, or that names enclosing locks. */
+  boolean isLockCall() {
+    if (!operation.name.equals("bundle")) return operation.name.equals("lock.acquire") && isLockCall(fields);
+    return ((Collection<?>) fields.getOrDefault("parts", List.of())).stream().anyMatch(part -> isLockCall(Fields.of(part)));
+  }
+
+  private static boolean isLockCall(Map<String, Object> fields) {
+    return fields.get("call") != null || fields.get("proofs") != null || fields.get("hints") != null;
   }
 
   Pending granting(Holding holding) {

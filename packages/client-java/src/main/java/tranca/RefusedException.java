@@ -10,7 +10,7 @@ public final class RefusedException extends TrancaException {
   private final Map<String, Object> detail;
 
   RefusedException(String operation, String cause, Map<String, Object> detail) {
-    this(operation, cause, detail, cureOf(operation, cause));
+    this(operation, cause, detail, cureOf(operation, cause, detail));
   }
 
   RefusedException(String operation, String cause, Map<String, Object> detail, String hint) {
@@ -18,7 +18,20 @@ public final class RefusedException extends TrancaException {
     this.detail = detail;
   }
 
-  private static String cureOf(String operation, String cause) {
+  RefusedException(TrancaException mistake, Map<String, Object> detail) {
+    super(mistake.code(), mistake.getMessage());
+    this.detail = detail;
+  }
+
+  private static String cureOf(String operation, String cause, Map<String, Object> detail) {
+    if (Boolean.TRUE.equals(detail.get("hinted"))) {
+      return ("deadlock".equals(cause) ? ": the cycle is only assumed" : ": the holder may be the caller itself")
+          + ", because this call began inside a lock, or its owner holds one. If the call is part of that lock's work, add"
+          + " .within(lock) to its LockRequest or Owner. If not, add .withinNothing()";
+    }
+    if ("levelTooLow".equals(cause) && detail.containsKey("needs")) {
+      return ": upgrade all members before the libraries. An administrator begins with: tranca upgrade check";
+    }
     boolean takesSpec = "sequence.reserve".equals(operation) || "sequence.next".equals(operation);
     return takesSpec && "unknownSequence".equals(cause) ? ": check the name, or define the sequence in this call, as with gapless(width)" : "";
   }

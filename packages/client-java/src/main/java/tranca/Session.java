@@ -11,7 +11,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -51,15 +50,10 @@ final class Session implements Caller, Line.Receiver {
   private static final long LIMIT_KEPT_NS = TimeUnit.SECONDS.toNanos(10);
   /** The clocks are compared so often, to notice that the machine has slept. */
   private static final long CLOCKS_NS = TimeUnit.MILLISECONDS.toNanos(500);
-  private static final long CLOSE_TIMEOUT_MS = 5_000;
+  private static final long CLOSE_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(5);
   private static final String REVOKED = "an administrator has revoked this client's certificate or token";
   /** Matches the versions before 0.6.0. Such a member ignores fields that this client relies on. */
   private static final Pattern OLD_VERSION = Pattern.compile("0\\.[0-5]\\.");
-  /**
-   * Lock calls of one owner wait in a local queue. At this interval, a waiting thread that already holds locks tries to move
-   * its call ahead of the others.
-   */
-  private static final long OVERTAKE_NS = TimeUnit.SECONDS.toNanos(1);
   private static final int TAKEOVERS_MAX = 5;
   private static final int REISSUES_MAX = 3;
   /** The node has not done the request: it is asked again, elsewhere if need be. */
@@ -244,6 +238,11 @@ final class Session implements Caller, Line.Receiver {
   }
 
   @Override
+  public Session current() {
+    return this;
+  }
+
+  @Override
   public boolean isOpen() {
     return true;
   }
@@ -294,45 +293,6 @@ final class Session implements Caller, Line.Receiver {
     } catch (TrancaException error) {
       if (!Set.of("closed", "aborted").contains(error.code())) throw error;
     }
-  }
-
-  boolean isHeldAlone(String owner, String name) {
-    return holdings.turns.isHeldAlone(owner, name);
-  }
-
-  /** Waits until the turn has come. {@link #leave} must follow. False: the time is over. */
-  boolean enter(Turns.Turn turn, Wait wait) {
-    CompletableFuture<Map<String, Object>> ready = new CompletableFuture<>();
-    if (!post(() -> holdings.turns.enter(turn, ready))) throw end.get();
-    try {
-      long leftNs = wait.limitNs;
-      for (; turn.holdsLocks && leftNs > OVERTAKE_NS; leftNs -= OVERTAKE_NS) {
-        try {
-          wait.atMost(OVERTAKE_NS).on(ready);
-          return true;
-        } catch (TimeoutException stillQueued) {
-          post(() -> holdings.turns.overtake(turn));
-        }
-      }
-      wait.atMost(leftNs).on(ready);
-      return true;
-    } catch (ExecutionException error) {
-      throw causeOf(error);
-    } catch (InterruptedException error) {
-      Thread.currentThread().interrupt();
-      throw new TrancaException("aborted", "lock.acquire: the thread was interrupted");
-    } catch (TimeoutException error) {
-      return false;
-    }
-  }
-
-  /** @param sent its request, if there is one. A caller that has gone leaves it open, and the next turn must wait for that. */
-  void leave(Turns.Turn turn, Pending sent) {
-    Runnable leaving = () -> post(() -> holdings.turns.leave(turn));
-    post(() -> {
-      if (sent == null || !sent.isAbandoned) holdings.turns.leave(turn);
-      else sent.answer.whenComplete((result, error) -> leaving.run());
-    });
   }
 
   Pending pendingOf(String operation, Map<String, ?> fields) {
@@ -436,15 +396,15 @@ final class Session implements Caller, Line.Receiver {
   void close() {
     boolean isOpen = post(() -> {
       if (isClosing) return;
-      holdings.loseAll("closed", new ClosedException());
+      holdings.loseAll("closed");
       confirmations.accept(closing);
       isClosing = true;
     });
     try {
       // If two threads close it, both wait: the first one to go on would end the connection. So would a thread that was
-      // interrupted, and the cluster would keep everything until the session's time is over: `join` waits all the same.
-      if (isOpen) closing.answer.orTimeout(CLOSE_TIMEOUT_MS, TimeUnit.MILLISECONDS).join();
-    } catch (CompletionException error) {
+      // interrupted, and the cluster would keep everything until the session's time is over, so an interrupt ends no wait.
+      if (isOpen) Wait.UNINTERRUPTIBLE.atMost(CLOSE_TIMEOUT_NS).on(closing.answer);
+    } catch (ExecutionException | InterruptedException | TimeoutException error) {
       // The session ends with its time to live.
     }
     finish(ClosedException::new);
@@ -494,7 +454,7 @@ final class Session implements Caller, Line.Receiver {
       // Adds to the table what callers have asked for meanwhile.
       if (late != null) late.run();
       for (Runnable left = inbox.poll(); left != null; left = inbox.poll()) left.run();
-      holdings.loseAll(endReason(), end.get());
+      holdings.loseAll(endReason());
       opened.answer.completeExceptionally(end.get());
       for (Pending pending : table.values()) pending.answer.completeExceptionally(end.get());
       confirmations.end(end.get());
@@ -786,6 +746,13 @@ final class Session implements Caller, Line.Receiver {
   private void write(long id) {
     Pending pending = table.get(id);
     if (pending == null) return;
+    // A member without the feature `calls` would ignore the fields of a lock call, and let a second call into the lock.
+    if (pending.isLockCall() && !((List<?>) line.welcome.getOrDefault("features", List.of())).contains("calls")) {
+      table.remove(id);
+      if (pending.sentNs != null) acks.add(id);
+      pending.answer.completeExceptionally(new RefusedException(pending.operation.name, "levelTooLow", Map.of("needs", 10L, "level", 9L)));
+      return;
+    }
     List<Long> known = pending.isDetached ? List.of() : acks;
     if (!pending.isDetached) acks = new ArrayList<>();
     send(pending, id, known);

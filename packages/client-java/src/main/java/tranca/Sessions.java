@@ -39,7 +39,8 @@ final class Sessions implements Caller {
   }
 
   /** It is open, is being opened, or was refused a moment ago. */
-  Session current() {
+  @Override
+  public Session current() {
     Session session = latest;
     if (session.isLost()) replace(session);
     return latest;

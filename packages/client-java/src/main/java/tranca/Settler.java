@@ -245,10 +245,10 @@ final class Settler {
     askedRounds.add(round);
     wake();
     try {
-      return round.get();
+      return Wait.INTERRUPTIBLE.on(round);
     } catch (ExecutionException error) {
       throw (RuntimeException) error.getCause();
-    } catch (InterruptedException error) {
+    } catch (InterruptedException | TimeoutException error) {
       Thread.currentThread().interrupt();
       throw new TrancaException("aborted", "settleDoubts: the thread was interrupted");
     }

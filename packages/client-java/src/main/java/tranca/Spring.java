@@ -1,11 +1,13 @@
 package tranca;
 
+import java.util.Optional;
 import javax.sql.DataSource;
 
 /** Keeps the library out of Spring's transactions. Spring is no dependency, so it is asked by reflection. */
 final class Spring {
   private static final Class<?> PROXY = find("org.springframework.jdbc.datasource.TransactionAwareDataSourceProxy");
   private static final Class<?> MANAGER = find("org.springframework.transaction.support.TransactionSynchronizationManager");
+  private static final Class<?> TEST = find("org.springframework.test.context.transaction.TestTransaction");
 
   private Spring() {}
 
@@ -24,6 +26,26 @@ final class Spring {
     try {
       return MANAGER != null && (Boolean) MANAGER.getMethod("hasResource", Object.class).invoke(null, source);
     } catch (ReflectiveOperationException error) {
+      return false;
+    }
+  }
+
+  /**
+   * Returns true if this thread is in a transaction of Spring that has yet to end. The transaction that Spring's test framework puts
+   * around a test counts only inside a transactional method of the application.
+   */
+  static boolean isInTransaction() {
+    if (!ask(MANAGER, "isActualTransactionActive") || !ask(MANAGER, "isSynchronizationActive")) return false;
+    Optional<StackWalker.StackFrame> innermost = StackWalker.getInstance()
+        .walk(frames -> frames.filter(frame -> frame.getClassName().startsWith("org.springframework.transaction.")).findFirst());
+    // Spring still reports a transaction while it runs the callbacks `afterCommit`.
+    return innermost.isPresent() ? !innermost.get().getMethodName().equals("invokeAfterCommit") : !ask(TEST, "isActive");
+  }
+
+  private static boolean ask(Class<?> type, String method) {
+    try {
+      return type != null && (Boolean) type.getMethod(method).invoke(null);
+    } catch (ReflectiveOperationException | LinkageError error) {
       return false;
     }
   }

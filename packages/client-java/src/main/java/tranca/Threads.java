@@ -1,7 +1,10 @@
 package tranca;
 
+import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
+import java.util.concurrent.ForkJoinTask;
+import java.util.concurrent.ForkJoinWorkerThread;
 
 /** Threads of this library never keep a program alive. */
 final class Threads {
@@ -18,8 +21,23 @@ final class Threads {
     LISTENERS.execute(listener);
   }
 
+  /**
+   * Returns a key for the current thread. A worker of a ForkJoinPool runs other tasks inside `join`, on the same stack. Each of those
+   * gets another key.
+   */
+  static Object currentTask() {
+    Thread thread = Thread.currentThread();
+    if (!(thread instanceof ForkJoinWorkerThread)) return thread;
+    String task = ForkJoinTask.class.getName();
+    long depth = StackWalker.getInstance().walk(frames -> frames.filter(frame -> frame.getClassName().equals(task)).count());
+    return List.of(thread, depth);
+  }
+
   private static Thread daemon(String name, Runnable work) {
-    Thread thread = new Thread(work, name);
+    Thread thread = new Thread(() -> {
+      Enclosing.forget();
+      work.run();
+    }, name);
     thread.setDaemon(true);
     return thread;
   }

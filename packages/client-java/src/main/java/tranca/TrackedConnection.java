@@ -6,6 +6,7 @@ import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
@@ -28,6 +29,8 @@ final class TrackedConnection implements InvocationHandler {
   private final List<DrawnNumber> drawn = new ArrayList<>();
   /** How many numbers were drawn before each savepoint. Without ids of transactions, `verify` could take an undone draw for a lost one. */
   private final Map<Object, Integer> savepoints = new IdentityHashMap<>();
+  /** True if a statement was made since the last transaction ended. */
+  private boolean hasStatements;
 
   private TrackedConnection(Connection connection) {
     this.connection = connection;
@@ -63,8 +66,10 @@ final class TrackedConnection implements InvocationHandler {
     // Some drivers commit when they are closed.
     boolean mayCommitUnseen = name.equals("close") && !drawn.isEmpty() && !connection.isClosed();
     if (name.equals("close")) isReleased = true;
+    if (Statement.class.isAssignableFrom(method.getReturnType())) hasStatements = true;
     try {
-      if (commits) verify();
+      // A framework also turns autocommit on after the end of a transaction, and that must not fail.
+      if (commits) verify(name.equals("commit") || (hasStatements && !connection.getAutoCommit()));
       Object result = forward(connection, proxy, method, args);
       if (commits) confirm();
       else if (name.equals("rollback") && argument == null) giveBack();
@@ -77,7 +82,8 @@ final class TrackedConnection implements InvocationHandler {
     }
   }
 
-  private void verify() {
+  /** @param checksLocks also fails inside a lost lock if no number was drawn */
+  private void verify(boolean checksLocks) {
     TrancaException failure = null;
     for (DrawnNumber number : drawn) {
       try {
@@ -85,6 +91,11 @@ final class TrackedConnection implements InvocationHandler {
       } catch (TrancaException error) {
         if (failure == null) failure = error;
       }
+    }
+    try {
+      if (checksLocks && failure == null) Lock.mustAllowCommit(Enclosing.blocks());
+    } catch (TrancaException error) {
+      failure = error;
     }
     if (failure == null) return;
     try {
@@ -118,6 +129,7 @@ final class TrackedConnection implements InvocationHandler {
     }
     drawn.clear();
     savepoints.clear();
+    hasStatements = false;
   }
 
   private static <T> T proxy(Class<T> type, InvocationHandler handler) {

@@ -220,7 +220,7 @@ public final class Tranca implements AutoCloseable {
 
   /** A user or thread: locks, numbers and licenses are taken through it. */
   public Owner owner(String name) {
-    return new Owner(session, name);
+    return new Owner(session, null, name);
   }
 
   /** A lock that is held for a time, also beyond this session. The object alone takes nothing. */

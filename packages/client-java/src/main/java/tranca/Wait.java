@@ -1,7 +1,10 @@
 package tranca;
 
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Future;
+import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
@@ -24,21 +27,54 @@ final class Wait {
     return new Wait(isInterruptible, limitNs);
   }
 
-  /** An interrupt that does not end the wait stays set. */
-  <T> T on(Future<T> answer) throws ExecutionException, InterruptedException, TimeoutException {
+  /**
+   * Waits on a latch, because `get` and `join` of a future make a worker of a ForkJoinPool run other tasks of the program meanwhile.
+   * An interrupt that does not end the wait stays set.
+   */
+  <T> T on(CompletableFuture<T> answer) throws ExecutionException, InterruptedException, TimeoutException {
+    if (answer.isDone()) return answer.get();
     long startedNs = System.nanoTime();
+    CountDownLatch done = new CountDownLatch(1);
+    // Completing `left` takes the latch off the answer, so that repeated waits for one answer leave nothing behind.
+    CompletableFuture<T> left = new CompletableFuture<>();
+    CompletableFuture.anyOf(answer, left).whenComplete((result, error) -> done.countDown());
     boolean wasInterrupted = false;
     try {
-      while (true) {
+      while (!answer.isDone()) {
+        long restNs = limitNs - (System.nanoTime() - startedNs);
+        if (restNs <= 0) throw new TimeoutException();
         try {
-          return limitNs == Long.MAX_VALUE ? answer.get() : answer.get(limitNs - (System.nanoTime() - startedNs), TimeUnit.NANOSECONDS);
+          block(done, restNs);
         } catch (InterruptedException error) {
           if (isInterruptible) throw error;
           wasInterrupted = true;
         }
       }
+      return answer.get();
     } finally {
+      left.complete(null);
       if (wasInterrupted) Thread.currentThread().interrupt();
+    }
+  }
+
+  /** Lets a ForkJoinPool start a spare worker meanwhile, because the holder of an awaited lock may need that pool. */
+  private static void block(CountDownLatch done, long limitNs) throws InterruptedException {
+    ForkJoinPool.ManagedBlocker blocker = new ForkJoinPool.ManagedBlocker() {
+      @Override
+      public boolean block() throws InterruptedException {
+        done.await(limitNs, TimeUnit.NANOSECONDS);
+        return true;
+      }
+
+      @Override
+      public boolean isReleasable() {
+        return done.getCount() == 0;
+      }
+    };
+    try {
+      ForkJoinPool.managedBlock(blocker);
+    } catch (RejectedExecutionException noSpareWorker) {
+      blocker.block();
     }
   }
 }

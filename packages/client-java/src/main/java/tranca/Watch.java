@@ -66,7 +66,7 @@ public final class Watch implements Iterator<Map<String, Object>>, Iterable<Map<
     this.seen = fromRevision == null ? null : fromRevision - 1;
     Threads.start("tranca-watch", this::run);
     try {
-      started.get(patienceMs, TimeUnit.MILLISECONDS);
+      Wait.INTERRUPTIBLE.atMost(TimeUnit.MILLISECONDS.toNanos(patienceMs)).on(started);
     } catch (ExecutionException error) {
       throw Session.causeOf(error);
     } catch (TimeoutException error) {

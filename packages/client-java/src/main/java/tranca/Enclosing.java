@@ -1,0 +1,110 @@
+package tranca;
+
+import java.lang.ref.WeakReference;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.ForkJoinWorkerThread;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/**
+ * A block of `withLock`, a mutex or a transaction that a thread is inside. A new thread inherits the blocks and transactions of the
+ * thread that creates it. That is only a hint, because a pool may create a thread there, and then give it other work.
+ */
+final class Enclosing implements AutoCloseable {
+  /** A DETACHED_BLOCK comes from {@link LockRequest#withinNothing}. It hides the blocks and transactions around it from its work. */
+  enum Kind { BLOCK, DETACHED_BLOCK, MUTEX, TRANSACTION }
+
+  /** The innermost is the last. Weak, so that a thread of a pool keeps no class of an application that was undeployed. */
+  private static final ThreadLocal<List<WeakReference<Enclosing>>> OF_THREAD = new InheritableThreadLocal<>() {
+    @Override
+    protected List<WeakReference<Enclosing>> childValue(List<WeakReference<Enclosing>> ofParent) {
+      return weakly(visible());
+    }
+  };
+
+  private final Kind kind;
+  /** Null for a transaction. */
+  private final Lock lock;
+  private final Thread thread = Thread.currentThread();
+  /** The {@link Threads#currentTask} of a transaction, or null. */
+  private final Object task;
+  private volatile boolean isOpen = true;
+
+  /** Enters it on the current thread. The same thread must close it. */
+  Enclosing(Kind kind, Lock lock) {
+    this.kind = kind;
+    this.lock = lock;
+    this.task = kind == Kind.TRANSACTION ? Threads.currentTask() : null;
+    List<Enclosing> all = all();
+    all.add(this);
+    OF_THREAD.set(weakly(all));
+  }
+
+  @Override
+  public void close() {
+    isOpen = false;
+  }
+
+  /** Drops what the current thread has inherited. */
+  static void forget() {
+    OF_THREAD.remove();
+  }
+
+  /** Returns the locks of the running blocks that the current thread has entered or inherited, with the innermost last. */
+  static List<Lock> blocks() {
+    return locksOf(visible(), one -> true);
+  }
+
+  /** Returns the blocks that the current call is certainly part of. A worker of a ForkJoinPool runs other tasks inside `join`. */
+  static List<Lock> provenBlocks() {
+    return Thread.currentThread() instanceof ForkJoinWorkerThread ? List.of() : locksOf(visible(), Enclosing::isOfThisThread);
+  }
+
+  /** Returns the locks that only the current thread can release: its mutexes, and its blocks, also the hidden ones. */
+  static List<Lock> locksOfThread() {
+    return locksOf(all(), Enclosing::isOfThisThread);
+  }
+
+  /** Returns true inside the work of {@link Numbers#transaction}. On a worker of a ForkJoinPool, only its own task is inside. */
+  static boolean isInTransaction() {
+    boolean isWorker = Thread.currentThread() instanceof ForkJoinWorkerThread;
+    return visible().stream().anyMatch(one -> one.kind == Kind.TRANSACTION && (!isWorker || one.task.equals(Threads.currentTask())));
+  }
+
+  private boolean isOfThisThread() {
+    return thread == Thread.currentThread();
+  }
+
+  private static List<Enclosing> all() {
+    List<Enclosing> all = new ArrayList<>();
+    List<WeakReference<Enclosing>> entered = OF_THREAD.get();
+    if (entered == null) return all;
+    for (WeakReference<Enclosing> reference : entered) {
+      Enclosing one = reference.get();
+      if (one != null && one.isOpen) all.add(one);
+    }
+    return all;
+  }
+
+  private static List<Enclosing> visible() {
+    List<Enclosing> visible = new ArrayList<>();
+    for (Enclosing one : all()) {
+      if (one.kind == Kind.DETACHED_BLOCK) visible.clear();
+      if (one.kind != Kind.MUTEX) visible.add(one);
+    }
+    return visible;
+  }
+
+  private static List<Lock> locksOf(List<Enclosing> all, Predicate<Enclosing> counts) {
+    List<Lock> locks = new ArrayList<>();
+    for (Enclosing one : all) {
+      if (one.lock != null && one.lock.isOpen && counts.test(one)) locks.add(one.lock);
+    }
+    return locks;
+  }
+
+  private static List<WeakReference<Enclosing>> weakly(List<Enclosing> all) {
+    return all.stream().map(WeakReference::new).collect(Collectors.toList());
+  }
+}
