@@ -91,6 +91,8 @@ t.test('the client reads the golden vectors, and does what its pages say', { ski
     oddFolder: directory,
     pid: cluster.members[0]!.pid,
     'jdk.net.hosts.file': join(directory, 'hosts'),
+    // With fewer than two workers, CompletableFuture does not use the common pool.
+    'java.util.concurrent.ForkJoinPool.common.parallelism': 3,
     golden,
     addresses: cluster.addresses.join(),
     product: exampleProduct,
@@ -113,6 +115,7 @@ t.test('the client reads the golden vectors, and does what its pages say', { ski
     'Engines',
     'OwnTransactions',
     'WithLock',
+    'CommonPool',
     'Connector',
     'Quota',
   ].map((name) => `tranca.${name}Test`)

@@ -248,7 +248,7 @@ public final class ClientTest {
   @Test(timeout = 120_000)
   public void aLockThatIsNotReentrantIsRefusedIfItsOwnerHasItByAnotherWay() {
     tranca.request("lock.acquire", Map.of("owner", "one", "locks", List.of(Map.of("name", "raw"))));
-    refused("held", () -> tranca.owner("one").reentrant(false).lock("raw"));
+    refused("held", () -> tranca.owner("one").lock(Duration.ZERO, "raw"));
     tranca.request("lock.release", Map.of("owner", "one", "names", List.of("raw")));
     tranca.owner("other").lock(Duration.ZERO, "raw").close();
   }

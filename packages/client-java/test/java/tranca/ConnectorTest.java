@@ -6,6 +6,7 @@ import static org.junit.Assert.assertThrows;
 import static org.junit.Assert.assertTrue;
 
 import com.sun.net.httpserver.HttpServer;
+import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -97,7 +98,7 @@ public final class ConnectorTest {
   @Test
   public void anOldMemberIsRefusedAndIsNoOutage() throws Exception {
     try (ServerSocket old = listen()) {
-      Threads.start("test", () -> greetAsOldLeader(old));
+      Threads.start("test", () -> greetAsLeader(old, "0.5.0"));
       Tranca.Builder at = Tranca.at("127.0.0.1:" + old.getLocalPort()).namespace("old").patience(HOUR);
       mustNameUpgrade(at::connect);
       try (Connector fast = at.failFast(true).connector()) {
@@ -172,6 +173,24 @@ public final class ConnectorTest {
     }
   }
 
+  @Test
+  public void aMemberWithoutLockCallsGetsNoLockRequest() throws Exception {
+    try (ServerSocket old = listen()) {
+      Threads.start("test", () -> greetAsLeader(old, "0.6.0"));
+      Connector tranca = Tranca.at("127.0.0.1:" + old.getLocalPort()).namespace("old").connector();
+      Map<String, ?> part = Map.of("op", "lock.acquire", "locks", List.of(Map.of("name", "a")), "call", "handle");
+      for (ThrowingRunnable call : List.<ThrowingRunnable>of(
+          () -> tranca.withLock("a", lock -> null),
+          () -> tranca.owner("ana").reentrant(true).lock("a"),
+          () -> tranca.request("bundle", Map.of("owner", "ana", "parts", List.of(part))))) {
+        RefusedException refusal = assertThrows(RefusedException.class, call);
+        assertEquals("levelTooLow", refusal.code());
+        assertTrue(refusal.getMessage(), refusal.getMessage().endsWith("tranca upgrade check"));
+      }
+      ((Sessions) tranca.owner("ana").session).current().discard();
+    }
+  }
+
   private static void signalMember(String signal) throws Exception {
     assertEquals(0, new ProcessBuilder("sh", "-c", "kill " + signal + " " + Long.getLong("pid")).start().waitFor());
   }
@@ -211,13 +230,17 @@ public final class ConnectorTest {
     assertTrue(refusal.getMessage(), refusal.getMessage().endsWith("is older than 0.6.0: upgrade the members first"));
   }
 
-  /** Answers each hello as a leader of 0.5.0 does, and answers nothing else. */
-  private static void greetAsOldLeader(ServerSocket server) {
-    Map<String, Object> welcome = Map.of("version", 1, "software", "0.5.0", "cluster", "old", "node", 1, "name", "n1", "role", "leader");
+  /** Answers each hello as a leader of this version does, and the opening of a session. It answers nothing else. */
+  private static void greetAsLeader(ServerSocket server, String software) {
+    Map<String, Object> welcome = Map.of("version", 1, "software", software, "cluster", "old", "node", 1, "name", "n1", "role", "leader");
     while (!server.isClosed()) {
       try (Socket client = server.accept()) {
         client.getOutputStream().write(Line.frame(List.of(Line.OK, 0, welcome)));
-        client.getInputStream().readAllBytes();
+        DataInputStream requests = new DataInputStream(client.getInputStream());
+        // The first two requests are the hello and session.open.
+        for (int count = 0; count < 2; count++) requests.readNBytes(requests.readInt());
+        client.getOutputStream().write(Line.frame(List.of(Line.OK, 1, 7)));
+        requests.readAllBytes();
       } catch (IOException error) {
         // The client has left, or the test has closed the server socket.
       }

@@ -128,7 +128,7 @@ public final class Driver {
   }
 
   private static Holdable take(Map<String, Object> fields) {
-    Owner owner = client.owner((String) fields.get("owner")).reentrant((Boolean) fields.getOrDefault("reentrant", true));
+    Owner owner = client.owner((String) fields.get("owner")).reentrant((Boolean) fields.getOrDefault("reentrant", false));
     String name = (String) fields.get("name");
     long waitMs = (Long) fields.getOrDefault("waitMs", 0L);
     Duration wait = waitMs == -1 ? Owner.FOREVER : Duration.ofMillis(waitMs);

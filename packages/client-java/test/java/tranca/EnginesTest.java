@@ -17,9 +17,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import javax.sql.DataSource;
 import org.junit.After;
@@ -288,6 +290,105 @@ public final class EnginesTest {
     }
     assertEquals(List.of(Settlement.CONFIRMED), seen);
     awaitState("01", "confirmed");
+  }
+
+  @Test
+  public void aBlockThatTakesANewNameInsideATransactionIsRefused() throws Exception {
+    Owner ana = tranca.owner("ana");
+    Service inside = () -> {
+      assertTrue(fails("lockInTransaction", () -> lock("new")).getMessage().contains("guardsRows(false)"));
+      ana.lock("handle").close();
+      ana.withLock(LockRequest.of("file").guardsRows(false), LockView::token);
+      return lock("outer");
+    };
+    ana.withLock(LockRequest.of("outer"), lock -> {
+      numbers.transaction((connection, draw) -> inside.run());
+      return inSpring(inside);
+    });
+    assertEquals("ok", inSpring(() -> inSpring(TransactionDefinition.PROPAGATION_NOT_SUPPORTED, () -> lock("new"))));
+  }
+
+  @Test
+  public void aJobOfATransactionLocksAfterItsEndOrWithinNothing() throws Exception {
+    CountDownLatch ended = new CountDownLatch(1);
+    Future<String> job = numbers.transaction((connection, draw) -> {
+      WithLockTest.inChildThread(() -> fails("lockInTransaction", () -> lock("a"))).get();
+      WithLockTest.inChildThread(() -> tranca.owner("job").withinNothing().withLock(LockRequest.of("a"), lock -> lock("b"))).get();
+      return WithLockTest.inChildThread(() -> ended.await(1, TimeUnit.HOURS) ? lock("a") : "late");
+    });
+    ended.countDown();
+    assertEquals("ok", job.get());
+  }
+
+  @Test
+  public void springsCallbacksLockAfterTheCommit() {
+    List<String> seen = new ArrayList<>();
+    inSpring(() -> {
+      TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronizationAdapter() {
+        @Override
+        public void afterCommit() {
+          seen.add(lock("a"));
+          inSpring(TransactionDefinition.PROPAGATION_REQUIRES_NEW, () -> fails("lockInTransaction", () -> lock("a")));
+        }
+
+        @Override
+        public void afterCompletion(int status) {
+          seen.add(lock("a"));
+        }
+      });
+      return null;
+    });
+    assertEquals(List.of("ok", "ok"), seen);
+  }
+
+  @Test
+  public void aTransactionInsideALostLockRollsBack() {
+    failsInLostLock(lose -> numbers.transaction((connection, draw) -> post(connection, draw) + lose.run()));
+    failsInLostLock(lose -> numbers.transaction((connection, draw) -> insert(connection, "99") + lose.run()));
+    failsInLostLock(lose -> numbers.transaction((connection, draw) -> {
+      lose.run();
+      throw fails("notHolder", () -> draw.next("other"));
+    }));
+    failsInLostLock(lose -> inSpring(() -> List.of(postInSpring(), lose.run())));
+    failsInLostLock(lose -> inSpring(() -> insert(DataSourceUtils.getConnection(numbers.dataSource()), "99") + lose.run()));
+    awaitState("01", "free");
+  }
+
+  @Test
+  public void aJobCommitsAfterItsBlockHasEndedNormally() throws Exception {
+    CountDownLatch drawn = new CountDownLatch(1);
+    CountDownLatch ended = new CountDownLatch(1);
+    Future<Boolean> job = tranca.owner("ana").withLock(LockRequest.of("a"), lock -> {
+      Future<Boolean> started = WithLockTest.inChildThread(() -> numbers.transaction((connection, draw) -> {
+        post(connection, draw);
+        drawn.countDown();
+        return ended.await(1, TimeUnit.HOURS);
+      }));
+      drawn.await();
+      return started;
+    });
+    ended.countDown();
+    assertTrue(job.get());
+    assertEquals(List.of("01"), invoices());
+  }
+
+  private interface Losing {
+    Object run(Service lose) throws SQLException;
+  }
+
+  /** Runs the transaction inside a lock, which it loses by calling `lose`. */
+  private void failsInLostLock(Losing transaction) {
+    Owner ana = tranca.owner("holder");
+    TrancaException error = fails("notHolder", () -> ana.withLock(LockRequest.of("order"), lock -> transaction.run(() -> {
+      ana.close();
+      return "";
+    })));
+    assertTrue(error.getMessage(), error.getMessage().startsWith("the lock order is not held any more"));
+    assertEquals(List.of(), invoices());
+  }
+
+  private String lock(String name) {
+    return tranca.owner("ana").withLock(LockRequest.of(name), lock -> "ok");
   }
 
   private static final class Canceled extends RuntimeException {

@@ -61,6 +61,44 @@ public final class HandlesTest {
   }
 
   @Test
+  public void eachAcquireOfALeaseWithoutAKeyIsANewHolder() {
+    LockLease lease = tranca.lockLease("twice");
+    assertTrue(lease.tryAcquire(HOUR));
+    String first = lease.key();
+    assertFalse(lease.tryAcquire(HOUR));
+    assertEquals(first, lease.key());
+    assertTrue(lease.withKey(first).tryAcquire(HOUR));
+    lease.renew(HOUR);
+    assertTrue(lease.release());
+    assertTrue(lease.tryAcquire(HOUR));
+    assertFalse(lease.withKey(first).release());
+    assertTrue(lease.release());
+  }
+
+  @Test
+  public void eachHandleOfAnOwnerIsAHolderOfItsOwn() {
+    try (Lock first = ana.lockShared(Duration.ZERO, "own"); Lock second = ana.lockShared(Duration.ZERO, "own")) {
+      assertTrue(first.isHeld() && second.token() > first.token());
+      first.close();
+      assertEquals("held", codeOf(() -> ana.lock(Duration.ZERO, "own")));
+      assertEquals("ok", codeOf(() -> ana.within(second).lockShared(Duration.ZERO, "own")));
+    }
+    assertEquals("ok", codeOf(() -> ana.lock(Duration.ZERO, "own")));
+  }
+
+  @Test
+  public void aBorrowedNameStaysHeldUntilItsLastUserHasLeft() {
+    Lock outer = ana.lock("lent");
+    try (Lock inner = eva.within(outer).lock("lent")) {
+      assertEquals("invalid", assertThrows(TrancaException.class, outer::downgrade).code());
+      outer.close();
+      assertEquals(List.of(false, true), List.of(outer.isHeld(), inner.isHeld()));
+      assertEquals("held", codeOf(() -> ana.within(outer).lock(Duration.ZERO, "lent")));
+    }
+    assertEquals("ok", codeOf(() -> ana.lock(Duration.ZERO, "lent")));
+  }
+
+  @Test
   public void aReleaseFreesTheRestOfALeaseThatHasLostAName() {
     assertFalse(tranca.lockLease("lost", "rest").withKey("broken").release());
     assertTrue(tranca.lockLease("rest").tryAcquire(HOUR));
@@ -78,8 +116,8 @@ public final class HandlesTest {
 
   @Test
   public void aNameIsExclusiveWhileOneOfItsHandlesIs() {
-    Lock outer = ana.lock("c");
-    try (Lock inner = ana.lock("c")) {
+    Lock outer = ana.reentrant(true).lock("c");
+    try (Lock inner = ana.reentrant(true).lock("c")) {
       inner.downgrade();
       inner.downgrade();
       assertEquals("held", codeOf(() -> eva.lockShared(Duration.ZERO, "c")));
@@ -101,7 +139,7 @@ public final class HandlesTest {
   @Test
   public void oneCallTakesTheLinesOfADocument() {
     String[] lines = IntStream.range(0, 3_000).mapToObj(at -> "item " + at % 1_500).toArray(String[]::new);
-    try (Lock order = ana.reentrant(false).lock(lines)) {
+    try (Lock order = ana.lock(lines)) {
       assertTrue(order.isHeld());
       assertEquals("held", codeOf(() -> eva.lock(Duration.ZERO, "item 1499")));
     }

@@ -62,21 +62,24 @@ public final class MutexTest {
 
   @Test
   public void threadsAreInADeadlockOnlyIfTheirLocksAreNested() throws Exception {
-    Owner a = tranca.owner("a").reentrant(false);
-    Owner b = tranca.owner("b").reentrant(false);
+    Owner a = tranca.owner("a");
+    Owner b = tranca.owner("b");
     try (Lock x = a.lock("x"); Lock y = b.lock("y")) {
       List<FutureTask<String>> crossed = List.of(inOtherThread(() -> take(a, "y", 100)), inOtherThread(() -> take(b, "x", 100)));
       for (FutureTask<String> one : crossed) assertEquals("timeout", one.get());
     }
     CyclicBarrier bothHold = new CyclicBarrier(2);
-    FutureTask<String> first = inOtherThread(() -> nest(a, "x", bothHold, "y"));
-    assertEquals(Set.of("deadlock", "ok"), Set.of(nest(b, "y", bothHold, "x"), first.get()));
+    FutureTask<String> first = inOtherThread(() -> nest("x", bothHold, "y"));
+    assertEquals(Set.of("deadlock", "ok"), Set.of(nest("y", bothHold, "x"), first.get()));
   }
 
-  private static String nest(Owner owner, String outer, CyclicBarrier bothHold, String inner) throws Exception {
-    try (Lock held = owner.lock(outer)) {
+  private String nest(String outer, CyclicBarrier bothHold, String inner) throws Exception {
+    tranca.mutex(outer).lock();
+    try {
       bothHold.await();
-      return take(owner, inner, 60_000);
+      return take(tranca.owner(outer), inner, 60_000);
+    } finally {
+      tranca.mutex(outer).unlock();
     }
   }
 

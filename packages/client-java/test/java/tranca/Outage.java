@@ -48,7 +48,7 @@ final class Outage {
     String second = post(numbers, source, maria, "?stop 2", "?emergency");
     lost.await();
     System.out.println("lost: " + lock.lossReason() + " " + license.lossReason());
-    System.out.println("without the cluster: " + codeOf(() -> maria.reentrant(false).lock("b")));
+    System.out.println("without the cluster: " + codeOf(() -> maria.lock("b")));
     until(() -> codeOf(() -> maria.license(4000, Map.of("user", "gone"))).equals("done"));
     maria.close();
     System.out.println("signed out");

@@ -23,7 +23,7 @@ public final class Programs {
 
   private final Map<Object, Connector> clients = new ConcurrentHashMap<>();
   private final Map<Object, Holdable> handles = new ConcurrentHashMap<>();
-  private final Map<Object, BlockingQueue<Map<String, Object>>> tasks = new HashMap<>();
+  private final Map<Object, BlockingQueue<Map<String, Object>>> tasks = new ConcurrentHashMap<>();
   /** The thread of each call that has not returned. */
   private final Map<Object, Thread> asking = new HashMap<>();
 
@@ -42,7 +42,7 @@ public final class Programs {
       if (request.get("op").equals("begin")) {
         for (BlockingQueue<Map<String, Object>> task : program.tasks.values()) task.add(Map.of("op", "leave"));
         program = new Programs();
-        answer(request, "ok", Map.of("taskLocks", List.of("exclusive", "shared"), "fixedOrder", true));
+        answer(request, "ok", Map.of("sameTaskProves", true, "fixedOrder", true, "forks", true));
       } else {
         program.accept(request);
       }
@@ -51,11 +51,7 @@ public final class Programs {
 
   private void accept(Map<String, Object> request) {
     if (request.containsKey("task")) {
-      tasks.computeIfAbsent(request.get("task"), name -> {
-        BlockingQueue<Map<String, Object>> requests = new LinkedBlockingQueue<>();
-        Threads.start("task", () -> serve(requests));
-        return requests;
-      }).add(request);
+      queueOf(request.get("task")).add(request);
       return;
     }
     Threads.start("step", () -> {
@@ -64,6 +60,17 @@ public final class Programs {
       } catch (RuntimeException error) {
         fail(request, error);
       }
+    });
+  }
+
+  /** Returns the requests of a task. The thread of a new task inherits the blocks of the calling thread. */
+  private BlockingQueue<Map<String, Object>> queueOf(Object task) {
+    return tasks.computeIfAbsent(task, name -> {
+      BlockingQueue<Map<String, Object>> requests = new LinkedBlockingQueue<>();
+      Thread thread = new Thread(() -> serve(requests), "task");
+      thread.setDaemon(true);
+      thread.start();
+      return requests;
     });
   }
 
@@ -111,6 +118,11 @@ public final class Programs {
     for (;;) {
       Map<String, Object> request = next(requests);
       if (request.get("op").equals("leave")) return request;
+      if (request.get("op").equals("fork")) {
+        queueOf(request.get("child"));
+        answer(request, "ok", Map.of());
+        continue;
+      }
       AtomicReference<Map<String, Object>> last = new AtomicReference<>(request);
       Runnable block = () -> {
         last.set(serve(requests));
@@ -144,12 +156,21 @@ public final class Programs {
     LockRequest exclusive = LockRequest.of(texts(request.get("names"))).waitAtMost(waitOf(request));
     LockRequest locks = request.get("mode").equals("shared") ? exclusive.shared() : exclusive;
     Connector.LockedWork<Void, RuntimeException> work = view -> {
-      grant(request, view.locks.get(0));
+      grant(request, view.lock);
       block.run();
       return null;
     };
-    if (request.containsKey("owner")) ownerOf(request).reentrant((Boolean) request.get("reentrant")).withLock(locks, work);
+    if (request.containsKey("within")) locks = request.get("within") == null ? locks.withinNothing() : locks.within(withinOf(request));
+    if (request.containsKey("owner")) lockOwnerOf(request).withLock(locks, work);
     else clients.get(request.get("client")).withLock(locks.user((String) request.get("user")), work);
+  }
+
+  private Lock withinOf(Map<String, Object> request) {
+    return (Lock) handles.get(request.get("within"));
+  }
+
+  private Owner lockOwnerOf(Map<String, Object> request) {
+    return Boolean.TRUE.equals(request.get("reentrant")) ? ownerOf(request).reentrant(true) : ownerOf(request);
   }
 
   /**
@@ -186,7 +207,8 @@ public final class Programs {
     Duration wait = waitOf(request);
     switch ((String) request.get("kind")) {
       case "lock":
-        Owner user = owner.reentrant((Boolean) request.get("reentrant"));
+        Owner user = lockOwnerOf(request);
+        if (request.containsKey("within")) user = request.get("within") == null ? user.withinNothing() : user.within(withinOf(request));
         String[] names = texts(request.get("names")).toArray(new String[0]);
         return request.get("mode").equals("shared") ? user.lockShared(wait, names) : user.lock(wait, names);
       case "code":

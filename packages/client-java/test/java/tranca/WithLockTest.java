@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.CyclicBarrier;
 import java.util.concurrent.FutureTask;
 import java.util.stream.IntStream;
@@ -67,6 +68,67 @@ public final class WithLockTest {
   }
 
   @Test
+  public void aThreadThatStartsInsideABlockNeedsItsLockAsProof() throws Exception {
+    LockRequest again = LockRequest.of("a").waitAtMost(Duration.ZERO);
+    tranca.withLock("a", outer -> tranca.withLock("b", inner -> {
+      RefusedException hinted = inChildThread(() -> assertThrows(RefusedException.class, () -> tranca.withLock(again, lock -> 0))).get();
+      assertEquals(true, hinted.detail().get("hinted"));
+      assertTrue(hinted.getMessage(), hinted.getMessage().matches(".*within\\(lock\\).*withinNothing\\(\\)"));
+      RefusedException plain =
+          inChildThread(() -> assertThrows(RefusedException.class, () -> tranca.withLock(again.withinNothing(), lock -> 0))).get();
+      assertFalse(plain.detail().containsKey("hinted"));
+      assertEquals(outer.token(), (long) inChildThread(() -> tranca.withLock(again.within(inner), LockView::token)).get());
+      return assertThrows(RefusedException.class, () -> tranca.owner("ana").lock(Duration.ZERO, "a"));
+    }));
+  }
+
+  @Test
+  public void aJobWithinALockKeepsItsNameAfterTheBlockHasEnded() throws Exception {
+    CountDownLatch inside = new CountDownLatch(1);
+    CountDownLatch checked = new CountDownLatch(1);
+    FutureTask<Boolean> job = tranca.withLock("a", outer -> {
+      FutureTask<Boolean> started = inChildThread(() -> tranca.withLock(LockRequest.of("a").within(outer), lock -> {
+        inside.countDown();
+        checked.await();
+        return lock.isHeld();
+      }));
+      inside.await();
+      return started;
+    });
+    assertEquals("held", tryLock("a"));
+    checked.countDown();
+    assertTrue(job.get());
+    assertEquals("ok", tryLock("a"));
+  }
+
+  @Test
+  public void aCallWithinNothingOnTheHoldersOwnThreadIsADeadlock() {
+    assertEquals("deadlock", tranca.withLock("a", lock -> outcomeOf(LockRequest.of("a").withinNothing())));
+  }
+
+  @Test
+  public void aLockOfAnotherClientProvesNothing() throws Exception {
+    try (Connector other = ClientTest.at(System.getProperty("addresses")).connector()) {
+      other.withLock("a", lock -> {
+        assertEquals("held", tryLock("a"));
+        assertEquals("invalid", assertThrows(TrancaException.class, () -> outcomeOf(LockRequest.of("a").within(lock))).code());
+        return other.client().owner("ana").withLock(LockRequest.of("a").within(lock), LockView::token);
+      });
+    }
+  }
+
+  @Test
+  public void onlyAReentrantOwnerEntersFromAnotherThreadAndUpgrades() throws Exception {
+    LockRequest now = LockRequest.of("a").waitAtMost(Duration.ZERO);
+    Owner ana = tranca.owner("ana");
+    ana.withLock(now, lock -> inOtherThread(() -> assertThrows(RefusedException.class, () -> ana.withLock(now, again -> 0))).get());
+    Owner desktop = ana.reentrant(true);
+    assertTrue(desktop.withLock(now, lock -> inOtherThread(() -> desktop.withLock(now, LockView::isHeld)).get()));
+    assertEquals("held", desktop.withLock(now.shared(), lock -> desktop.withLock(now, upgraded ->
+        inOtherThread(() -> outcomeOf(now.shared())).get())));
+  }
+
+  @Test
   public void aSharedLockIsNotUpgraded() throws Exception {
     LockRequest reading = LockRequest.of("a").shared();
     assertEquals(List.of("upgrade", "ok"),
@@ -105,7 +167,7 @@ public final class WithLockTest {
   }
 
   @Test
-  public void aReentrantLockOfWithLockIsStuckOnlyWhileItsOwnThreadWaits() throws Exception {
+  public void aBlockOfAnOwnerIsStuckOnlyWhileItsOwnThreadWaits() throws Exception {
     Owner ana = tranca.owner("ana");
     Owner bia = tranca.owner("bia");
     List<FutureTask<String>> crossed = ana.withLock(LockRequest.of("x"), x -> bia.withLock(LockRequest.of("y"), y -> List.of(
@@ -114,18 +176,29 @@ public final class WithLockTest {
     for (FutureTask<String> one : crossed) assertEquals("ok", one.get());
   }
 
+  /** This test waits for the cluster's timer of 5 s. */
   @Test
-  public void aPlainReentrantLockIsStuckWhileAnyThreadOfItsOwnerWaits() throws Exception {
-    Owner ana = tranca.owner("ana");
-    Owner bia = tranca.owner("bia");
-    inOtherThread(() -> List.of(ana.lock("x"), bia.lock("y"))).get();
-    queueFor("y", () -> "token " + ana.lock("y").token());
-    assertEquals("deadlock", assertThrows(RefusedException.class, () -> bia.lock("x")).code());
+  public void aCycleOfHandlesIsAnAssumedDeadlock() throws Exception {
+    CyclicBarrier bothHold = new CyclicBarrier(2);
+    List<FutureTask<String>> crossed = new ArrayList<>();
+    for (List<String> names : List.of(List.of("x", "y"), List.of("y", "x"))) {
+      Owner owner = tranca.owner("of " + names.get(0));
+      crossed.add(inOtherThread(() -> {
+        try (Lock outer = owner.lock(names.get(0))) {
+          bothHold.await();
+          owner.lock(names.get(1)).close();
+          return "ok";
+        } catch (RefusedException refusal) {
+          return refusal.getMessage().contains("the cycle is only assumed") ? refusal.code() : refusal.getMessage();
+        }
+      }));
+    }
+    assertEquals(Set.of("deadlock", "ok"), Set.of(crossed.get(0).get(), crossed.get(1).get()));
   }
 
   @Test
   public void aThreadThatHoldsALockOvertakesAWaitingRequestOfItsOwner() throws Exception {
-    Owner ana = tranca.owner("ana").reentrant(false);
+    Owner ana = tranca.owner("ana");
     List<FutureTask<?>> waiting = new ArrayList<>();
     try (Lock a = ana.lock("a")) {
       waiting.add(queueFor("b", () -> outcomeOf(LockRequest.of("a", "b"))));
@@ -148,12 +221,17 @@ public final class WithLockTest {
   }
 
   @Test
-  public void theNamesThatAThreadHoldsNeverMakeARequestTooLarge() {
-    Owner ana = tranca.owner("ana").reentrant(false);
+  public void theLocksThatAThreadHoldsNeverMakeARequestTooLarge() {
+    assertEquals("ok", nestDeeply(70));
+    Owner ana = tranca.owner("ana");
     String[] names = IntStream.range(0, 2_000).mapToObj(at -> String.format("%380d", at).replace(' ', 'x')).toArray(String[]::new);
     try (Lock outer = ana.lock(IntStream.range(0, 100).mapToObj(at -> "y".repeat(400) + at).toArray(String[]::new))) {
       ana.lock(names).close();
     }
+  }
+
+  private String nestDeeply(int depth) {
+    return tranca.withLock("level " + depth, lock -> depth == 0 ? tryLock("level 70") : nestDeeply(depth - 1));
   }
 
   private String nest(String outer, CyclicBarrier bothHold, String inner) throws Exception {
@@ -188,6 +266,13 @@ public final class WithLockTest {
     } catch (RefusedException refusal) {
       return refusal.code();
     }
+  }
+
+  /** The thread inherits the blocks of the calling thread, unlike that of {@link #inOtherThread}. */
+  static <T> FutureTask<T> inChildThread(Callable<T> work) {
+    FutureTask<T> task = new FutureTask<>(work);
+    new Thread(task).start();
+    return task;
   }
 
   private static <T> FutureTask<T> inOtherThread(Callable<T> work) {
