@@ -4,8 +4,8 @@ import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ForkJoinWorkerThread;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * A block of `withLock`, a mutex or a transaction that a thread is inside. A new thread inherits the blocks and transactions of the
@@ -17,6 +17,11 @@ final class Enclosing implements AutoCloseable {
 
   /** The innermost is the last. Weak, so that a thread of a pool keeps no class of an application that was undeployed. */
   private static final ThreadLocal<List<WeakReference<Enclosing>>> OF_THREAD = new InheritableThreadLocal<>() {
+    @Override
+    protected List<WeakReference<Enclosing>> initialValue() {
+      return List.of();
+    }
+
     @Override
     protected List<WeakReference<Enclosing>> childValue(List<WeakReference<Enclosing>> ofParent) {
       return weakly(visible());
@@ -36,9 +41,7 @@ final class Enclosing implements AutoCloseable {
     this.kind = kind;
     this.lock = lock;
     this.task = kind == Kind.TRANSACTION ? Threads.currentTask() : null;
-    List<Enclosing> all = all();
-    all.add(this);
-    OF_THREAD.set(weakly(all));
+    OF_THREAD.set(weakly(Stream.concat(all(), Stream.of(this))));
   }
 
   @Override
@@ -53,58 +56,47 @@ final class Enclosing implements AutoCloseable {
 
   /** Returns the locks of the running blocks that the current thread has entered or inherited, with the innermost last. */
   static List<Lock> blocks() {
-    return locksOf(visible(), one -> true);
+    return locksOf(visible());
   }
 
   /** Returns the blocks that the current call is certainly part of. A worker of a ForkJoinPool runs other tasks inside `join`. */
   static List<Lock> provenBlocks() {
-    return Thread.currentThread() instanceof ForkJoinWorkerThread ? List.of() : locksOf(visible(), Enclosing::isOfThisThread);
+    return Thread.currentThread() instanceof ForkJoinWorkerThread ? List.of() : locksOf(visible().filter(Enclosing::isOfThisThread));
   }
 
   /** Returns the locks that only the current thread can release: its mutexes, and its blocks, also the hidden ones. */
   static List<Lock> locksOfThread() {
-    return locksOf(all(), Enclosing::isOfThisThread);
+    return locksOf(all().filter(Enclosing::isOfThisThread));
   }
 
   /** Returns true inside the work of {@link Numbers#transaction}. On a worker of a ForkJoinPool, only its own task is inside. */
   static boolean isInTransaction() {
     boolean isWorker = Thread.currentThread() instanceof ForkJoinWorkerThread;
-    return visible().stream().anyMatch(one -> one.kind == Kind.TRANSACTION && (!isWorker || one.task.equals(Threads.currentTask())));
+    return visible().anyMatch(one -> one.kind == Kind.TRANSACTION && (!isWorker || one.task.equals(Threads.currentTask())));
   }
 
   private boolean isOfThisThread() {
     return thread == Thread.currentThread();
   }
 
-  private static List<Enclosing> all() {
-    List<Enclosing> all = new ArrayList<>();
-    List<WeakReference<Enclosing>> entered = OF_THREAD.get();
-    if (entered == null) return all;
-    for (WeakReference<Enclosing> reference : entered) {
-      Enclosing one = reference.get();
-      if (one != null && one.isOpen) all.add(one);
-    }
-    return all;
+  private static Stream<Enclosing> all() {
+    return OF_THREAD.get().stream().map(WeakReference::get).filter(one -> one != null && one.isOpen);
   }
 
-  private static List<Enclosing> visible() {
+  private static Stream<Enclosing> visible() {
     List<Enclosing> visible = new ArrayList<>();
-    for (Enclosing one : all()) {
+    all().forEachOrdered(one -> {
       if (one.kind == Kind.DETACHED_BLOCK) visible.clear();
       if (one.kind != Kind.MUTEX) visible.add(one);
-    }
-    return visible;
+    });
+    return visible.stream();
   }
 
-  private static List<Lock> locksOf(List<Enclosing> all, Predicate<Enclosing> counts) {
-    List<Lock> locks = new ArrayList<>();
-    for (Enclosing one : all) {
-      if (one.lock != null && one.lock.isOpen && counts.test(one)) locks.add(one.lock);
-    }
-    return locks;
+  private static List<Lock> locksOf(Stream<Enclosing> all) {
+    return all.map(one -> one.lock).filter(lock -> lock != null && lock.isOpen).collect(Collectors.toCollection(ArrayList::new));
   }
 
-  private static List<WeakReference<Enclosing>> weakly(List<Enclosing> all) {
-    return all.stream().map(WeakReference::new).collect(Collectors.toList());
+  private static List<WeakReference<Enclosing>> weakly(Stream<Enclosing> all) {
+    return all.map(WeakReference::new).collect(Collectors.toList());
   }
 }

@@ -114,15 +114,9 @@ final class Holdings {
 
   /** Whether the grant says that the owner had nothing of this name before. */
   private static boolean isFirst(Pending pending, Map<String, Object> result, int at) {
-    switch (pending.grants.kind) {
-      case "lock":
-        List<?> counts = (List<?>) result.getOrDefault("counts", List.of());
-        return !pending.grants.isOfCall && at < counts.size() && counts.get(at).equals(1L);
-      case "semaphore":
-        return Long.valueOf(((Number) pending.fields.get("permits")).longValue()).equals(result.get("held"));
-      default:
-        return false;
-    }
+    if (pending.grants.kind.equals("lock")) return !pending.grants.isOfCall && ((List<?>) result.get("counts")).get(at).equals(1L);
+    return pending.grants.kind.equals("semaphore")
+        && Long.valueOf(((Number) pending.fields.get("permits")).longValue()).equals(result.get("held"));
   }
 
   // -- events and time -----------------------------------------------------------------------------------------

@@ -27,7 +27,8 @@ public final class Lock extends Held {
   private final AtomicInteger users = new AtomicInteger(1);
 
   Lock(Caller caller, Holding holding, List<String> names, String mode, Map<String, Object> result, List<Lock> parents, List<Lock> borrowed) {
-    super(holding.session, holding, "lock.release", Map.of("owner", holding.owner, "names", names, "token", holding.token, "mode", mode), result);
+    super(holding.session, holding, "lock.release", Map.of("owner", holding.owner, "names", names, "token", holding.token), result);
+    fields.put("mode", mode);
     this.caller = caller;
     this.ownNames = new LinkedHashSet<>(names);
     this.isExclusive = mode.equals("exclusive");

@@ -29,11 +29,6 @@ final class Locker {
     this.holder = holder;
   }
 
-  /** Takes a lock that the program releases itself. */
-  Lock takeHandle(LockRequest request, Wait patience) {
-    return take(request, false, patience);
-  }
-
   /** Runs `work` while holding the lock, and always releases the lock afterwards. */
   <T, E extends Exception> T runBlock(LockRequest request, Connector.LockedWork<T, E> work) throws E {
     Enclosing.Kind kind = request.isDetached ? Enclosing.Kind.DETACHED_BLOCK : Enclosing.Kind.BLOCK;
@@ -44,17 +39,16 @@ final class Locker {
     }
   }
 
-  private Lock take(LockRequest request, boolean isBlock, Wait patience) {
+  /** @param isBlock false for a handle, which the program releases itself */
+  Lock take(LockRequest request, boolean isBlock, Wait patience) {
     List<Lock> parents = parentsOf(request, isBlock);
     Set<Lock> proven = new LinkedHashSet<>();
     for (Lock parent : parents) parent.addProvenTo(proven);
     proven.forEach(Lock::mustNotBeLost);
     List<Lock> borrowed = new ArrayList<>();
     try {
-      List<String> fresh = new ArrayList<>();
-      for (String name : request.names) {
-        if (!borrow(name, request, proven, borrowed)) fresh.add(name);
-      }
+      List<String> fresh = new ArrayList<>(request.names);
+      if (!proven.isEmpty()) fresh.removeIf(name -> borrow(name, request, proven, borrowed));
       boolean mayGuardRows = isBlock && request.guardsRows && !request.isDetached && !fresh.isEmpty();
       if (mayGuardRows && (Enclosing.isInTransaction() || Spring.isInTransaction())) throw Mistake.of("lockInTransaction", CURES);
       Holding holding = new Holding(fresh.isEmpty() ? null : caller.live(patience), "lock", owner, fresh);
@@ -84,10 +78,7 @@ final class Locker {
 
   /** Adds the innermost proven lock that has the name to `borrowed`. Returns false if the cluster must grant the name. */
   private boolean borrow(String name, LockRequest request, Set<Lock> proven, List<Lock> borrowed) {
-    Lock lender = null;
-    for (Lock lock : proven) {
-      if (lock.ownNames.contains(name)) lender = lock;
-    }
+    Lock lender = proven.stream().filter(lock -> lock.ownNames.contains(name)).reduce((outer, inner) -> inner).orElse(null);
     if (lender == null) return false;
     if (!borrowed.contains(lender)) {
       if (!lender.lend()) return false;
@@ -125,11 +116,7 @@ final class Locker {
   /** Returns the tokens of the grants that these locks use in this session. The innermost ones stay if there are too many. */
   private static List<Long> tokensOf(List<Lock> locks, Session session) {
     Set<Long> tokens = new LinkedHashSet<>();
-    for (Lock lock : locks) {
-      for (Lock used : lock.used()) {
-        if (used.session == session) tokens.add(used.holding.token);
-      }
-    }
+    for (Lock lock : locks) lock.used().stream().filter(used -> used.session == session).forEach(used -> tokens.add(used.holding.token));
     return new ArrayList<>(tokens).subList(Math.max(0, tokens.size() - TOKENS_MAX), tokens.size());
   }
 }

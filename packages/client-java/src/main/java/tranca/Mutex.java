@@ -115,7 +115,7 @@ public final class Mutex implements java.util.concurrent.locks.Lock {
   private boolean acquire(Duration queued, Wait wait) {
     Locker locker = new Locker(session, "mutex#" + TURNS.incrementAndGet(), Locker.Holder.ONLY_CALL);
     try {
-      entries.put(key(), new Entry(locker.takeHandle(LockRequest.of(name).waitAtMost(queued), wait)));
+      entries.put(key(), new Entry(locker.take(LockRequest.of(name).waitAtMost(queued), false, wait)));
       TURNS.incrementAndGet();
       return true;
     } catch (TrancaException error) {

@@ -125,7 +125,7 @@ public final class Owner implements AutoCloseable {
   }
 
   private Lock lock(LockRequest request) {
-    return locker().takeHandle(request.orNestedAs(nesting), Wait.INTERRUPTIBLE);
+    return locker().take(request.orNestedAs(nesting), false, Wait.INTERRUPTIBLE);
   }
 
   private Locker locker() {

@@ -79,12 +79,9 @@ final class Pending {
 
   /** Returns true if it asks for a lock that is a holder of its own, or that names enclosing locks. */
   boolean isLockCall() {
-    if (!operation.name.equals("bundle")) return operation.name.equals("lock.acquire") && isLockCall(fields);
-    return ((Collection<?>) fields.getOrDefault("parts", List.of())).stream().anyMatch(part -> isLockCall(Fields.of(part)));
-  }
-
-  private static boolean isLockCall(Map<String, Object> fields) {
-    return fields.get("call") != null || fields.get("proofs") != null || fields.get("hints") != null;
+    Collection<?> parts = operation.name.equals("lock.acquire") ? List.of(fields) : (Collection<?>) fields.get("parts");
+    return parts != null && parts.stream().map(Fields::of)
+        .anyMatch(part -> part.get("call") != null || part.get("proofs") != null || part.get("hints") != null);
   }
 
   Pending granting(Holding holding) {

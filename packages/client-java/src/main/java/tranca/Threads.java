@@ -29,8 +29,7 @@ final class Threads {
     Thread thread = Thread.currentThread();
     if (!(thread instanceof ForkJoinWorkerThread)) return thread;
     String task = ForkJoinTask.class.getName();
-    long depth = StackWalker.getInstance().walk(frames -> frames.filter(frame -> frame.getClassName().equals(task)).count());
-    return List.of(thread, depth);
+    return List.of(thread, StackWalker.getInstance().walk(frames -> frames.filter(frame -> frame.getClassName().equals(task)).count()));
   }
 
   private static Thread daemon(String name, Runnable work) {
