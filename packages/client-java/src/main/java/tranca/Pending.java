@@ -2,6 +2,7 @@ package tranca;
 
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -74,6 +75,13 @@ final class Pending {
   /** The cluster keeps its answer until this session acknowledges it. */
   boolean needsAck() {
     return operation.isCommand && !isDetached;
+  }
+
+  /** Returns true if it asks for a lock that is a holder of its own, or that names enclosing locks. */
+  boolean isLockCall() {
+    Collection<?> parts = operation.name.equals("lock.acquire") ? List.of(fields) : (Collection<?>) fields.get("parts");
+    return parts != null && parts.stream().map(Fields::of)
+        .anyMatch(part -> part.get("call") != null || part.get("proofs") != null || part.get("hints") != null);
   }
 
   Pending granting(Holding holding) {
