@@ -96,6 +96,26 @@ class Numbers(unittest.IsolatedAsyncioTestCase):
         await asyncio.gather(*(self.post() for _ in range(5)))
         self.assertEqual(await self.settled(), ("01,02,03,04,05", 0))
 
+    async def test_a_lock_belongs_around_the_transaction_of_its_own_task(self) -> None:
+        async def locked_post() -> str:
+            await has_begun.wait()
+            async with self.tranca.lock("order"):
+                return await self.post()
+
+        has_begun = asyncio.Event()
+        other = asyncio.create_task(locked_post())
+        async with AsyncSession(self.engine) as session, session.begin():
+            has_begun.set()
+            self.assertEqual(await other, "01")
+            with self.assertRaisesRegex(tranca.TrancaError, "with_for_update"):
+                await locked_post()
+        with self.assertRaisesRegex(tranca.Refused, "must not commit"):
+            async with self.tranca.lock("order") as lock, AsyncSession(self.engine) as session, session.begin():
+                await self.store(session)
+                await self.tranca.request("holding.forceRelease", kind="lock", name="order", reason="test")
+                await lock.wait_lost(PATIENCE_S)
+        self.assertEqual(await self.settled(free=1), ("01", 1))
+
     async def test_a_draw_by_name_takes_options(self) -> None:
         async with AsyncSession(self.engine) as session, session.begin():
             drawn = [await draw_async(self.tranca, session, "nf", spec=SPEC)]

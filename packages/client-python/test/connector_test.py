@@ -51,6 +51,21 @@ class Case(unittest.IsolatedAsyncioTestCase):
         self.addAsyncCleanup(close)
         return connector
 
+    def holders(self, connector: tranca.Connector, name: str) -> list[str]:
+        return [holder["owner"] for holder in connector.request("lock.get", name=name).get("holders", ())]
+
+    def until_queued(self, connector: tranca.Connector, name: str, count: int) -> None:
+        deadline = time.monotonic() + PATIENCE_S
+        while len(connector.request("lock.get", name=name).get("queue", ())) < count:
+            self.assertLess(time.monotonic(), deadline, f"nobody waits for {name}")
+
+    def threads(self) -> ThreadPoolExecutor:
+        """Returns a thread pool that is shut down after the test. Call this before `blocking` creates the connector. Cleanups
+        run in reverse order, so the connector is then closed first, which ends the waits of the threads."""
+        threads = ThreadPoolExecutor(10)
+        self.addCleanup(threads.shutdown)
+        return threads
+
 
 class Outage(Case):
     def without_cluster(self) -> Any:
@@ -146,8 +161,8 @@ class Outage(Case):
         session, lease = connector.client()._session, connector.lock_lease("a")
         unanswered = mock.Mock(operation="session.call", is_done=False)
         with mock.patch.object(session, "send_detached", return_value=unanswered):
-            waiting = lease._ask(1, "lock.acquire", {"owner": "lease", "locks": [{"name": "a"}]})
-            prolonging = lease._ask(1, "lock.lease", lease._terms(HOUR_MS))
+            waiting = lease._ask({"session": 1}, "lock.acquire", {"owner": "lease", "locks": [{"name": "a"}]})
+            prolonging = lease._ask({"session": 1}, "lock.lease", lease._terms(HOUR_MS))
             self.assertEqual([next(waiting)[0], next(prolonging)[0]], [unanswered, unanswered])
             with mock.patch.object(OutageDetector, "is_down", True):
                 self.assertRaises(tranca.Unreachable, next, waiting)
@@ -261,21 +276,6 @@ class Seats(Case):
 
 
 class Locks(Case):
-    def holders(self, connector: tranca.Connector, name: str) -> list[str]:
-        return [holder["owner"] for holder in connector.request("lock.get", name=name).get("holders", ())]
-
-    def until_queued(self, connector: tranca.Connector, name: str, count: int) -> None:
-        deadline = time.monotonic() + PATIENCE_S
-        while len(connector.request("lock.get", name=name).get("queue", ())) < count:
-            self.assertLess(time.monotonic(), deadline, f"nobody waits for {name}")
-
-    def threads(self) -> ThreadPoolExecutor:
-        """Returns a thread pool that is shut down after the test. Call this before `blocking` creates the connector. Cleanups
-        run in reverse order, so the connector is then closed first, which ends the waits of the threads."""
-        threads = ThreadPoolExecutor(10)
-        self.addCleanup(threads.shutdown)
-        return threads
-
     def test_a_name_that_is_no_text_is_named(self) -> None:
         connector = self.blocking()
         for call in (connector.lock, connector.lock_lease, connector.owner("ana").lock):
@@ -317,21 +317,21 @@ class Locks(Case):
             self.assertEqual((outer.is_held, outer.loss_reason), (False, "forced"))
             self.assertRaisesRegex(tranca.Refused, "notHolder", connector.lock("a").__enter__)
 
-    async def test_a_task_shares_the_lock_only_if_it_enters_before_the_outer_block_ends(self) -> None:
+    async def test_a_task_shares_the_lock_that_it_passes_only_if_it_enters_before_the_outer_block_ends(self) -> None:
         connector = self.awaited()
         has_entered, has_left, may_leave = asyncio.Event(), asyncio.Event(), asyncio.Event()
 
         async def early() -> None:
-            async with connector.lock("a", wait_ms=0):
+            async with connector.lock("a", wait_ms=0, within=outer):
                 has_entered.set()
                 await may_leave.wait()
 
         async def late() -> None:
             await has_left.wait()
-            async with connector.lock("a", wait_ms=0):
+            async with connector.lock("a", wait_ms=0, within=outer):
                 pass
 
-        async with connector.lock("a"):
+        async with connector.lock("a") as outer:
             first, second = asyncio.create_task(early()), asyncio.create_task(late())
             await asyncio.wait_for(has_entered.wait(), PATIENCE_S)
         has_left.set()
@@ -359,7 +359,7 @@ class Locks(Case):
     async def test_an_empty_list_needs_no_cluster(self) -> None:
         with mock.patch.object(Line, "dial", side_effect=ConnectionRefusedError("refused")):
             connector, tasks = self.blocking(patience_ms=1), self.awaited(patience_ms=1)
-            with connector.lock([]) as one, connector.owner("ana").lock([], reentrant=False) as other:
+            with connector.lock([]) as one, connector.owner("ana").lock([]) as other:
                 other.downgrade()
                 self.assertEqual([(lock.token, lock.is_held) for lock in (one, other)], [(0, True), (0, True)])
             async with tasks.lock([]), tasks.owner("ana").lock([]) as last:
@@ -399,39 +399,30 @@ class Locks(Case):
         connector, is_held = self.awaited(), {"a": asyncio.Event(), "b": asyncio.Event()}
 
         async def nest(outer: str, inner: str) -> None:
-            async with connector.owner(outer).lock(outer, reentrant=False):
+            async with connector.owner(outer).lock(outer):
                 is_held[outer].set()
                 await is_held[inner].wait()
                 await (await asyncio.create_task(connector.owner(outer).lock(inner))).release()
 
         ends = await asyncio.wait_for(asyncio.gather(nest("a", "b"), nest("b", "a"), return_exceptions=True), PATIENCE_S)
         self.assertEqual([end.code for end in ends if end is not None], ["deadlock"])
+        self.assertRegex(str([end for end in ends if end is not None]), "the cycle is only assumed.*within=lock.*within=None")
 
-    def test_a_deadlock_through_a_worker_thread_is_no_timeout(self) -> None:
+    def test_a_deadlock_through_worker_threads_that_pass_their_locks_is_found_at_once(self) -> None:
         threads, connector = self.threads(), self.blocking()
         ana, bia = connector.owner("ana"), connector.owner("bia")
-        with ana.lock("a"), bia.lock("b"):
-            threads.submit(ana.lock, "b")
-            self.until_queued(connector, "b", 1)
-            self.assertEqual(threads.submit(bia.lock, "a", wait_ms=50).exception(PATIENCE_S).code, "deadlock")
-
-    @mock.patch("tranca._task_locks.WITHOUT_BLOCK_S", 0)
-    def test_a_lock_without_a_block_belongs_to_all_threads_of_its_owner(self) -> None:
-        threads, connector = self.threads(), self.blocking()
-        ana, bia = connector.owner("ana"), connector.owner("bia")
-        ana.lock("a")
-        bia.lock("b")
-        threads.submit(ana.lock, "b")
+        first, second = ana.lock("a"), bia.lock("b")
+        threads.submit(ana.lock, "b", within=first)
         self.until_queued(connector, "b", 1)
-        self.assertEqual(threads.submit(bia.lock, "a").exception(PATIENCE_S).code, "deadlock")
+        self.assertEqual(threads.submit(bia.lock, "a", wait_ms=50, within=second).exception(PATIENCE_S).code, "deadlock")
 
-    async def test_a_reentrant_call_that_waits_in_the_client_goes_on_when_its_owner_gets_the_lock(self) -> None:
+    async def test_a_reentrant_call_that_waits_goes_on_when_its_owner_gets_the_lock(self) -> None:
         async with aio.Connector(ADDRESSES, self.namespace) as connector:
             ana = connector.owner("ana")
             other = await connector.owner("bia").lock("a")
             calls = []
-            for options in ({}, {"reentrant": False}, {}):
-                calls.append(asyncio.ensure_future(ana.lock("a", **options)))
+            for reentrant in (True, False, True):
+                calls.append(asyncio.ensure_future(ana.lock("a", reentrant=reentrant)))
                 await (await connector.owner("eva").lock("round trip")).release()
             await other.release()
             for held in await asyncio.wait_for(asyncio.gather(calls[0], calls[2]), PATIENCE_S):
@@ -444,15 +435,15 @@ class Locks(Case):
         threads, connector = self.threads(), self.blocking()
 
         def work(owner: str, names: list[str]) -> None:
-            with connector.owner(owner).lock(names, reentrant=False):
+            with connector.owner(owner).lock(names):
                 pass
 
-        with connector.owner("ana").lock("a", reentrant=False):
+        with connector.owner("ana").lock("a"):
             waiting = [threads.submit(work, "bia", ["a", "b"])]
             self.until_queued(connector, "b", 1)
             waiting.append(threads.submit(work, "ana", ["b"]))
             self.until_queued(connector, "b", 2)
-            connector.owner("ana").lock("b", reentrant=False, wait_ms=1_000 * PATIENCE_S).release()
+            connector.owner("ana").lock("b", wait_ms=1_000 * PATIENCE_S).release()
         self.assertEqual([one.result(PATIENCE_S) for one in waiting], [None, None])
 
 

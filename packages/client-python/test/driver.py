@@ -48,7 +48,7 @@ def resolve_with(hosts):
     socket.getaddrinfo = lambda host, *more, **named: [one for ip in hosts.get(host, [host]) for one in resolve(ip, *more, **named)]
 
 
-def hold(identity, kind, owner, name, waitMs=0, reentrant=True, ttlMs=None, idleMs=None):
+def hold(identity, kind, owner, name, waitMs=0, reentrant=False, ttlMs=None, idleMs=None):
     user = client.owner(owner)
     take = {
         "lock": lambda: user.lock(name, wait_ms=waitMs, reentrant=reentrant),

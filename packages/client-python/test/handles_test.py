@@ -11,7 +11,6 @@ import unittest
 from collections.abc import Iterator
 from contextlib import contextmanager
 from typing import Any
-from unittest import mock
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
 
@@ -133,7 +132,7 @@ class Handles(unittest.IsolatedAsyncioTestCase):
         self.assertEqual((await lease.try_acquire(HOUR_MS), await lease.release()), (True, True))
 
     async def test_a_name_is_exclusive_while_one_of_its_handles_is(self) -> None:
-        outer, inner = await self.ana.lock("a"), await self.ana.lock("a")
+        outer, inner = await self.ana.lock("a", reentrant=True), await self.ana.lock("a", reentrant=True)
         await asyncio.gather(inner.downgrade(), inner.downgrade())
         self.assertEqual(await self.code_of(self.eva.lock("a", "shared", wait_ms=0)), "held")
         await asyncio.gather(outer.release(), outer.release())
@@ -151,28 +150,7 @@ class Handles(unittest.IsolatedAsyncioTestCase):
 
     async def test_one_call_takes_the_lines_of_a_document(self) -> None:
         lines = [f"item {at % 1_500}" for at in range(3_000)]
-        async with self.ana.lock(lines, reentrant=False) as order:
-            second = asyncio.ensure_future(self.code_of(self.ana.lock(lines, reentrant=False)))
+        async with self.ana.lock(lines) as order:
+            second = asyncio.ensure_future(self.code_of(self.ana.lock(lines)))
             self.assertEqual((len(order.names), await self.code_of(self.eva.lock(lines[-1], wait_ms=0))), (1_500, "held"))
         self.assertEqual(await second, "ok")
-
-    async def test_a_task_says_that_it_holds_nothing_unless_it_may_hold_a_lock(self) -> None:
-        async def within(owner: tranca.Owner) -> object:
-            with mock.patch.object(self.client._session, "ask", wraps=self.client._session.ask) as ask:
-                async with owner.lock("probe", reentrant=False):
-                    return ask.call_args_list[0].args[1].get("within")
-
-        plain = await asyncio.ensure_future(self.ana.lock("plain", reentrant=False))
-        self.assertEqual((await within(self.ana), await within(self.eva)), (None, []))
-        await plain.release()
-        entered = asyncio.Event()
-
-        async def beside() -> object:
-            await entered.wait()
-            return await within(self.ana)
-
-        other = asyncio.ensure_future(beside())
-        async with self.ana.lock("block", reentrant=False) as block:
-            entered.set()
-            self.assertEqual(await other, [])
-            self.assertEqual((await within(self.ana), await asyncio.ensure_future(within(self.ana))), ([block.token], None))

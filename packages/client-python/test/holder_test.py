@@ -70,7 +70,7 @@ class Blocking(unittest.TestCase):
 
     def test_a_release_by_a_plain_request_reaches_the_object(self) -> None:
         lock, code = self.one.lock("a"), self.one.hold_code("c")
-        self.client.request("lock.release", owner="one", names=["a"])
+        self.client.request("lock.release", owner="one", names=["a"], token=lock.token)
         self.one.release_codes()
         self.assertEqual([held.wait_lost(PATIENCE_S) for held in (lock, code)], [True, True])
 
@@ -81,7 +81,7 @@ class Blocking(unittest.TestCase):
 
         def work() -> None:
             for _ in range(10):
-                with self.one.lock(["a", "b"], reentrant=False) as lock:
+                with self.one.lock(["a", "b"]) as lock:
                     inside.append(lock)
                     self.client.request("lock.get", name="a")
                     tokens.append((len(inside), lock.token))
@@ -101,11 +101,11 @@ class Blocking(unittest.TestCase):
             self.refused("chainOpen", self.one.chain("ft").__enter__)
             self.one.lock("sequence ft", company="", wait_ms=0).release()
             number.link("hash")
-        with self.one.lock("a"):
-            self.refused("held", self.one.lock, "a", wait_ms=0, reentrant=False)
-            self.refused("timeout", self.one.lock, "a", wait_ms=5, reentrant=False)
+        self.one.lock("a")
+        self.refused("held", self.one.lock, "a", wait_ms=0)
+        self.refused("timeout", self.one.lock, "a", wait_ms=5)
         self.client.request("lock.acquire", owner="one", locks=[{"name": "plain", "mode": "exclusive"}], waitMs=0)
-        self.refused("held", self.one.lock, "plain", reentrant=False)
+        self.refused("held", self.one.lock, "plain", wait_ms=0)
 
     def test_finalizers_give_back_on_any_thread_at_any_point(self) -> None:
         def rows(name: str) -> Iterator[None]:
@@ -214,18 +214,18 @@ class Asyncio(unittest.IsolatedAsyncioTestCase):
     async def test_tasks_are_in_a_deadlock_only_if_their_locks_are_nested(self) -> None:
         async def take(owner: Any, name: str, wait_ms: int) -> str:
             try:
-                async with owner.lock(name, wait_ms=wait_ms, reentrant=False):
+                async with owner.lock(name, wait_ms=wait_ms):
                     return "ok"
             except tranca.Refused as refusal:
                 return refusal.code
 
-        async with self.one.lock("x", reentrant=False), self.other.lock("y", reentrant=False):
+        async with self.one.lock("x"), self.other.lock("y"):
             self.assertEqual(await asyncio.gather(take(self.one, "y", 100), take(self.other, "x", 100)), ["timeout", "timeout"])
 
         is_held = {"x": asyncio.Event(), "y": asyncio.Event()}
 
         async def nest(owner: Any, outer: str, inner: str) -> str:
-            async with owner.lock(outer, reentrant=False):
+            async with owner.lock(outer):
                 is_held[outer].set()
                 await is_held[inner].wait()
                 return await take(owner, inner, 60_000)
@@ -260,7 +260,7 @@ class Asyncio(unittest.IsolatedAsyncioTestCase):
         order = []
 
         async def work(at: int) -> None:
-            async with self.one.lock("a", reentrant=False):
+            async with self.one.lock("a"):
                 order.append(at)
                 await asyncio.sleep(0)
                 order.append(at)
@@ -270,7 +270,7 @@ class Asyncio(unittest.IsolatedAsyncioTestCase):
 
     async def test_the_end_of_the_owner_ends_its_holdings_and_waits(self) -> None:
         lock = await self.one.lock("a")
-        waiting, lost = asyncio.create_task(self.one.lock("a", reentrant=False)), asyncio.create_task(lock.wait_lost())
+        waiting, lost = asyncio.create_task(self.one.lock("a")), asyncio.create_task(lock.wait_lost())
         self.assertFalse(await lock.wait_lost(0.01))
         await self.one.release()
         self.assertEqual((await lost, lock.loss_reason), (True, "ownerReleased"))
@@ -293,10 +293,10 @@ class Asyncio(unittest.IsolatedAsyncioTestCase):
         await self.client.request("session.end", session=client.session, reason="test")
         self.assertIn("an administrator ended the session", str(await asyncio.wait_for(heard.get(), PATIENCE_S)))
 
-    async def test_an_ordinary_call_does_not_enter_a_lock_that_is_held_alone(self) -> None:
+    async def test_a_reentrant_call_does_not_enter_the_lock_of_another_call(self) -> None:
         obstacle = await self.other.lock("b")
-        alone = await self.one.lock("a", reentrant=False)
-        waiting = asyncio.create_task(self.one.lock(["a", "b"]))
+        alone = await self.one.lock("a")
+        waiting = asyncio.create_task(self.one.lock(["a", "b"], reentrant=True))
         await obstacle.release()
         await self.client.request("lock.get", name="a")
         self.assertFalse(waiting.done())

@@ -70,7 +70,7 @@ with numbers.transaction() as transaction:
     ask("?emergency")
 lost.wait()
 print("lost:", *(one.loss_reason for one in held))
-print("without the cluster:", code_of(lambda: maria.lock("b", reentrant=False)))
+print("without the cluster:", code_of(lambda: maria.lock("b")))
 until(lambda: code_of(lambda: maria.license(4000, user="gone")) == "done")
 maria.release()
 print("signed out")

@@ -3,11 +3,13 @@
 from __future__ import annotations
 
 import asyncio
+import contextvars
 import json
 import os
 import queue
 import sys
 import threading
+from concurrent.futures import ThreadPoolExecutor
 from typing import Any
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
@@ -48,11 +50,15 @@ class Program:
         return self.clients[request["client"]].owner(request["owner"])
 
     def take(self, request: Request) -> Any:
+        options = {"reentrant": True} if request.get("reentrant") else {}
+        if "within" in request:
+            options["within"] = None if request["within"] is None else self.handles[request["within"]]
         if "owner" not in request:
-            return self.clients[request["client"]].lock(request["names"], user=request["user"], mode=request["mode"], wait_ms=request["waitMs"])
+            connector = self.clients[request["client"]]
+            return connector.lock(request["names"], user=request["user"], mode=request["mode"], wait_ms=request["waitMs"], **options)
         owner, kind, wait_ms = self.owner(request), request["kind"], request["waitMs"]
         if kind == "lock":
-            return owner.lock(request["names"], request["mode"], wait_ms, reentrant=request["reentrant"])
+            return owner.lock(request["names"], request["mode"], wait_ms, **options)
         if kind == "permits":
             return owner.permits(request["name"], request["count"], request["total"], wait_ms)
         if kind == "license":
@@ -90,13 +96,21 @@ class Threads(Program):
     connector = tranca.Connector
 
     def accept(self, request: Request) -> None:
-        if request["op"] not in ("take", "leave"):
+        if request["op"] not in ("take", "leave", "fork"):
             threading.Thread(target=self.perform, args=(request,), daemon=True).start()
             return
         if request["task"] not in self.tasks:
-            self.tasks[request["task"]] = queue.SimpleQueue()
-            threading.Thread(target=self.serve, args=(self.tasks[request["task"]],), daemon=True).start()
+            self.start(request["task"], contextvars.Context())
         self.tasks[request["task"]].put(request)
+
+    def start(self, task: str, context: contextvars.Context) -> None:
+        self.tasks[task] = queue.SimpleQueue()
+        threading.Thread(target=context.run, args=(self.serve, self.tasks[task]), daemon=True).start()
+
+    def take_handle(self, request: Request) -> Any:
+        """The kit expects no proof for a handle. A blocking call cannot see that no `with` follows, so another thread makes it."""
+        with ThreadPoolExecutor(1) as thread:
+            return thread.submit(contextvars.copy_context().run, self.take, request).result()
 
     def perform(self, request: Request) -> None:
         try:
@@ -116,10 +130,14 @@ class Threads(Program):
     def serve(self, requests: queue.SimpleQueue[Request]) -> Request:
         """Returns the `leave` of the block that it runs in."""
         while (request := requests.get())["op"] != "leave":
+            if request["op"] == "fork":
+                self.start(request["child"], contextvars.copy_context())
+                answer(request, {})
+                continue
             last = request
             try:
                 if not request["block"]:
-                    self.keep(request, self.take(request))
+                    self.keep(request, self.take_handle(request))
                     continue
                 with self.take(request) as handle:
                     self.keep(request, handle)
@@ -205,7 +223,7 @@ async def main(kind: type[Threads] | type[Tasks]) -> None:
         for task in program.tasks:
             program.accept({"op": "leave", "task": task})
         program = kind()
-        answer(request, {"taskLocks": ["exclusive", "shared"], "fixedOrder": True, "forks": kind is Tasks})
+        answer(request, {"sameTaskProves": True, "fixedOrder": True, "forks": True})
 
 
 asyncio.run(main({"threads": Threads, "asyncio": Tasks}[sys.argv[1]]))

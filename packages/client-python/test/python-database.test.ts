@@ -43,13 +43,25 @@ t.test(
   },
 )
 
+for (const [age, python] of [
+  ['oldest', SYSTEM_PYTHON],
+  ['latest', join(process.env.TRANCA_FRAMEWORKS ?? '', 'python')],
+] as const) {
+  t.test(`locks follow the transactions of the ${age} Django and SQLAlchemy`, async (t) => {
+    const env = { TRANCA_ADDRESSES: cluster.addresses.join() }
+    const args = ['-B', join(clientFolder, 'test/framework_locks_test.py')]
+    const { stderr } = await promisify(execFile)(python, args, { env, timeout: 300_000 })
+    t.match(stderr, /^Ran [1-9]\d* tests.*\n\nOK$/m)
+  })
+}
+
 t.test('under gevent the Python client works, and warns of calls that block', async (t) => {
   const script = `
 from gevent import monkey, joinall, spawn
 monkey.patch_all()
 import sys, tranca
 def work(at):
-    with client.owner("one").lock("a", reentrant=False) as lock:
+    with client.owner("one").lock("a") as lock:
         return lock.token
 with tranca.connect(sys.argv[1], "gevent") as client:
     print(len({task.value for task in joinall([spawn(work, at) for at in range(20)], raise_error=True)}))

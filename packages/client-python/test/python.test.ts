@@ -49,7 +49,16 @@ t.test('the client reads the golden vectors, and does what its README says', { s
   }
   const child = spawn(
     'python3',
-    ['-m', 'unittest', 'unit_test', 'holder_test', 'handles_test', 'confirmations_test', 'connector_test'],
+    [
+      '-m',
+      'unittest',
+      'unit_test',
+      'holder_test',
+      'handles_test',
+      'confirmations_test',
+      'connector_test',
+      'lock_rules_test',
+    ],
     {
       cwd: folder,
       env,

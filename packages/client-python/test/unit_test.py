@@ -302,7 +302,7 @@ class AgainstACluster(unittest.TestCase):
                 pass
         with owner.chain("ft", company="01", wait_ms=0) as number:
             self.assertEqual((number.text, number.previous), ("000021", "000020"))
-            self.refused("timeout", lambda: self.tranca.owner("late").chain("ft", company="01", wait_ms=1).__enter__())
+            self.refused("deadlock", lambda: self.tranca.owner("late").chain("ft", company="01", wait_ms=1).__enter__())
             number.link("x")
 
     def test_a_closed_client_says_so(self):
@@ -433,8 +433,8 @@ class AgainstACluster(unittest.TestCase):
         other.release_codes()
         self.assertEqual(self.tranca.request("session.get", session=self.tranca.session)["grants"], 0)
 
-        one.lock("twice")
-        inner = one.lock("twice")
+        one.lock("twice", reentrant=True)
+        inner = one.lock("twice", reentrant=True)
         with self.time_limit():
             inner.release()
         inner.release()

@@ -11,14 +11,15 @@ Python 3.9 or newer, standard library only. Any number of threads may use one cl
 
 from ._blocks import DrawnNumbers
 from ._connector import Connector
-from ._held import Code, Grant, Lock, Number, Permits
+from ._held import Code, Grant, Number, Permits
 from ._identity import table_statements
+from ._lock import HeldLock, Lock
 from ._lock_lease import LockLease
 from ._numbers import Numbers, Transaction
 from ._seat import Seat, SeatGrant
 from ._sequence import Sequence
 from ._settler import DrawnNumber
-from ._task_locker import HeldLock, TaskLock
+from ._task_lock import TaskLock
 from ._tls import tls
 from .client import Client, connect
 from .cores import count_cores, processor_feature

@@ -12,6 +12,8 @@ from typing import Any
 
 from ._databases import Databases
 from ._gateway import EmergencyGateway, Endpoint
+from ._lock import HeldLock
+from ._lock_call import INHERITED, LockCall
 from ._lock_lease import LockLease
 from ._numbers import Numbers
 from ._real_time import time
@@ -19,13 +21,14 @@ from ._seat import Seat
 from ._sessions import Sessions
 from ._steps import BLOCKING, Block, Runner, Steps, call
 from ._table import Table
-from ._task_locker import TaskLock
+from ._task_lock import TaskLock
 from .client import Client
 from .errors import SessionLost
 from .owner import WAIT_FOREVER, Owner, full_names
 
 # A call that waits for a session looks this often whether the gateway grants licenses.
 LOOK_S = 0.05
+USER_BYTES_MAX = 200
 
 
 class BaseConnector(Block):
@@ -71,13 +74,24 @@ class BaseConnector(Block):
         priority: int = 0,
         company: str | None = None,
         branch: str | None = None,
+        within: HeldLock | None = INHERITED,
+        guards_rows: bool = True,
     ) -> TaskLock:
         """Returns a lock for use in `with` or `async with`. Nothing is locked until the block is entered.
 
-        The block excludes every other thread and task, also in this process. Only blocks that are nested in it can take the
-        same names again while it runs. That includes the blocks of asyncio tasks that it starts. `user` is shown as the
-        holder in the monitor. The other arguments are those of `Owner.lock`."""
-        return TaskLock(self, full_names(names, company, branch), user, mode, wait_ms, priority)
+        The block excludes every other thread and task, also in this process. A nested block on the same thread and task gets
+        its names again. Another thread or task gets them only if it passes the lock as `within`. `within=None` says that the
+        call has nothing to do with the locks and the transaction inside which its thread or task was started.
+
+        Inside a transaction the block raises `lockInTransaction`, because it would end before the COMMIT. Pass
+        `guards_rows=False` if it guards something else, such as a file.
+
+        `user` is shown as the holder in the monitor. The other arguments are those of `Owner.lock`."""
+        if not isinstance(user, str) or len(user.encode()) > USER_BYTES_MAX:
+            raise ValueError(f"user: {user!r}, expected a text of at most {USER_BYTES_MAX} bytes")
+        names = full_names(names, company, branch)
+        call = LockCall(self.owner(user), names, mode, wait_ms, priority, within, guards_rows, is_block=True, is_single_use=True)
+        return TaskLock(call, lambda: self.owner(f"{user} (task {next(self._process().tasks)})".lstrip()))
 
     def seat(
         self,
@@ -187,7 +201,7 @@ class _Process:
         self.lock = threading.RLock()
         self.link: _Link | None = None
         self.tables: dict[Any, Table] = {}
-        # The counter that gives a unique name to the owner that is created for each outermost `Connector.lock` block.
+        # The counter that gives a unique name to the owner that is created for each block of `Connector.lock`.
         self.tasks = itertools.count(1)
 
 
@@ -236,8 +250,8 @@ class _ConnectorOwner(Owner):
     def _live(self) -> Steps[Any]:
         return (yield from self._connector._client())._session
 
-    def _hold(self, operation: str, fields: dict[str, Any], form: str | None = None, session: Any = None) -> Steps[Any]:
-        hold = partial(super()._hold, operation, fields, form)
+    def _hold(self, operation: str, fields: dict[str, Any], session: Any = None) -> Steps[Any]:
+        hold = partial(super()._hold, operation, fields)
         return (yield from self._connector._listening().with_granter(hold) if operation == "license.checkout" else hold(session))
 
     def _exit(self, has_failed: bool) -> Steps[None]:

@@ -115,7 +115,6 @@ class GatewaySession:
         fields: Fields,
         on_done: Callable[[], None] | None = None,
         holding: Holding | None = None,
-        form: str | None = None,
     ) -> Steps[Fields]:
         """The command runs on a thread of its own, and goes on if its caller leaves."""
         answer = Future()

@@ -6,15 +6,16 @@ Each is a context manager, and is given back at the end of its block. Each knows
 from __future__ import annotations
 
 from collections.abc import Callable
-from typing import Any
-from weakref import WeakValueDictionary
+from typing import TYPE_CHECKING, Any
 
 from ._holdings import Holding
 from ._session import Session
 from ._steps import Block, Future, Runner, Steps, call
-from ._task_locks import enter
 from ._threads import call_back
 from .errors import Closed, Refused
+
+if TYPE_CHECKING:
+    from ._lock import Lock
 
 Fields = dict[str, Any]
 # The cluster says with these that it has taken something away.
@@ -118,17 +119,26 @@ class Held(Possession):
         self._is_released = True
 
 
-class Lock(Held):
+class LockGrant(Held):
+    """What the cluster has granted to one request for locks."""
+
     _RELEASE = "lock.release"
 
-    @property
-    def names(self) -> list[str]:
-        return list(self._fields["names"])
+    def __init__(self, session: Session, runner: Runner, holding: Holding, fields: Fields, result: Fields) -> None:
+        super().__init__(session, runner, holding, fields, result)
+        self.names: list[str] = fields["names"]
+        self.name_set = frozenset(self.names)
+        # False from the moment at which a downgrade is asked for.
+        self.is_exclusive: bool = fields["mode"] == "exclusive"
+        # The lock of the request, and the nested locks that use its names. The last one releases the grant.
+        self.users: set[object] = set()
 
-    @call
+    def must_not_be_lost(self, operation: str) -> None:
+        if (reason := self.loss_reason) is not None:
+            self._session.must_be_alive()
+            raise Refused(operation, "notHolder", {"reason": reason})
+
     def downgrade(self) -> Steps[None]:
-        """Exclusive becomes shared: others read as well, and nobody gets in between. The name stays exclusive while the owner has
-        another exclusive lock on it."""
         own = Future()
         try:
             while (other := self._running.setdefault("lock.downgrade", own)) is not own:
@@ -143,10 +153,6 @@ class Lock(Held):
             if self._running.get("lock.downgrade") is own:
                 del self._running["lock.downgrade"]
             own.settle()
-
-    def _enter(self) -> Steps[Any]:
-        enter(self._runner.caller(), self._holding, self.names)
-        return super()._enter()
 
     def _release(self) -> Steps[None]:
         if len(self.names) == 1 or not self._holding.keys:
@@ -163,30 +169,6 @@ class Lock(Held):
                     self._session.send(self._RELEASE, fields)
                 self._session.send(self._RELEASE, last, self._holding)
             raise
-
-
-class EmptyLock(Lock):
-    """The lock of an empty list of names. It needs no session, and cannot be lost."""
-
-    def __init__(self, runner: Runner) -> None:
-        no_session: Any = None
-        super().__init__(no_session, runner, Holding(), {"names": []}, {"token": 0})
-
-    @property
-    def is_held(self) -> bool:
-        return not self._holding.end.is_done
-
-    @property
-    def loss_reason(self) -> None:
-        return None
-
-    @call
-    def downgrade(self) -> Steps[None]:
-        yield from ()
-
-    def _release(self) -> Steps[None]:
-        self._holding.end.settle(None)
-        yield from ()
 
 
 class Permits(Held):
@@ -277,28 +259,17 @@ class Number(Possession):
         self._is_settled = True
 
 
-# The lock of the latest chain of each counter and caller.
-_chains: WeakValueDictionary[object, Lock] = WeakValueDictionary()
-
-
 class Chain(Block):
     """The result of `Owner.chain`: a lock, and a number under it."""
 
-    def __init__(self, runner: Runner, key: object, lock: Callable[[], Steps[Lock]], reserve: Callable[[], Steps[Number]]) -> None:
-        """`key` names the session, the owner and the counter."""
+    def __init__(self, runner: Runner, lock: Callable[[], Steps[Lock]], reserve: Callable[[], Steps[Number]]) -> None:
         self._runner = runner
-        self._key = key
         self._take_lock = lock
         self._reserve = reserve
 
     def _enter(self) -> Steps[Number]:
-        key = (self._key, self._runner.caller())
-        outer = _chains.get(key)
-        if outer is not None and not outer._holding.end.is_done:
-            # It would wait for its own caller.
-            raise Refused("sequence.reserve", "chainOpen", {"name": outer.names[0]})
-        self._lock = _chains[key] = yield from self._take_lock()
-        enter(self._runner.caller(), self._lock._holding, self._lock.names)
+        self._lock = yield from self._take_lock()
+        self._lock._begin_block()
         try:
             self._number = yield from self._reserve()
         except BaseException as error:

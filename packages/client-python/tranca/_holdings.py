@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Iterator
+from collections.abc import Iterable
 from typing import Any, NamedTuple
 
 from ._clock import Moment
@@ -27,11 +27,10 @@ class Holding:
         self.end = Future()
         self.keys: dict[Key, None] = {}
         self.token: int | None = None
-        # A lock that re-entrant calls of its owner do not enter.
-        self.is_alone = False
-        # The thread that took this lock, and the monotonic time of the grant. It is set only for a re-entrant lock from the
-        # blocking (not asyncio) client, and only until a `with` statement enters the lock.
-        self.unentered: tuple[object, float] | None = None
+        # A lock whose holder is one call. Its owner may have several of them on one shared name.
+        self.is_of_call = False
+        # A lock that the cluster takes for a block, although no `with` has entered it.
+        self.is_handle = False
         # When a reservation was asked for, and its seconds.
         self.lifetime: tuple[Moment, float] | None = None
 
@@ -39,41 +38,43 @@ class Holding:
         return float("inf") if self.lifetime is None else self.lifetime[1] - self.lifetime[0].age()
 
 
-Question = list[tuple[Key, list[Holding]]]
+Question = list[tuple[Key, Holding]]
 
 
 class Holdings:
-    """The table of what a session holds. Only the session's thread uses it, but any thread may call `of_owner`, `lose_all` and `expire`."""
+    """The table of what a session holds. Only the session's thread uses it, but any thread may call `handles_of`, `lose_all` and `expire`."""
 
-    def __init__(self, on_change: Callable[[Key], None]) -> None:
-        """Creates an empty table of what a session holds. `on_change` is called with a key, such as ("lock", owner, lock name),
-        when the session begins to hold the resource with that key, and again when it no longer holds it."""
+    def __init__(self) -> None:
         # Counts the events that can take a resource from this session, such as a forced release or a broken connection. If
         # the count changes while a request is in flight, the client checks that it still holds what the answer grants.
         self.changes = 0
-        self._on_change = on_change
         self._by_owner: dict[str, dict[Key, list[Holding]]] = {}
         self._all: set[Holding] = set()
         self._expiring: set[Holding] = set()
-        self._unchecked: dict[Key, None] = {}
+        self._unchecked: dict[tuple[Key, Holding], None] = {}
 
     def of(self, key: Key) -> list[Holding]:
         return list(self._by_owner.get(key.owner, {}).get(key, ()))
 
-    def of_owner(self, owner: str) -> Iterator[Holding]:
-        for holdings in list(self._by_owner.get(owner, {}).values()):
-            yield from holdings.copy()
+    def handles_of(self, owner: str, count: int) -> list[int]:
+        """Returns the tokens of at most `count` of the owner's locks that have `is_handle`."""
+        tokens: dict[int, None] = {}
+        for holdings in self._by_owner.get(owner, {}).copy().values():
+            tokens.update((one.token, None) for one in holdings.copy() if one.is_handle and one.token is not None)
+            if len(tokens) >= count:
+                break
+        return list(tokens)[:count]
 
     def keys_of(self, owner: str, kind: str | None = None) -> list[Key]:
         return [key for key in self._by_owner.get(owner, ()) if kind in (None, key.kind)]
 
     def grant(self, holding: Holding, operation: str, fields: dict[str, Any], result: dict[str, Any], asked: Moment) -> None:
-        holding.token = result.get("token")
+        holding.token, holding.is_of_call = result.get("token"), fields.get("call") is not None
         for key, is_first in _granted(operation, fields, result):
-            if is_first:
+            if is_first and not holding.is_of_call:
                 # After a resume, the answer of a later grant of a lock can come first. Only an older token proves a loss.
-                self._lose(key, [one for one in self.of(key) if key.kind != "lock" or one.token < result["token"]], "unknown")
-                self._on_change(key)
+                older = [one for one in self.of(key) if key.kind != "lock" or (not one.is_of_call and one.token < result["token"])]
+                self._lose(key, older, "unknown")
             holding.keys[key] = None
             self._by_owner.setdefault(key.owner, {}).setdefault(key, []).append(holding)
         self._all.add(holding)
@@ -106,7 +107,7 @@ class Holdings:
         return expired, min((seconds for seconds in left.values() if seconds > 0), default=float("inf"))
 
     def doubt(self, keys: Iterable[Key]) -> None:
-        self._unchecked.update(dict.fromkeys(keys))
+        self._unchecked.update(((key, holding), None) for key in keys for holding in self.of(key))
 
     def doubt_all(self) -> None:
         """The cluster does not repeat the events that a broken connection has lost."""
@@ -117,16 +118,16 @@ class Holdings:
     def next_question(self) -> Question:
         question: Question = []
         while self._unchecked and len(question) < CHECK_SIZE_MAX:
-            key, _ = self._unchecked.popitem()
-            if holdings := self.of(key):
-                question.append((key, holdings))
+            (key, holding), _ = self._unchecked.popitem()
+            if key in holding.keys:
+                question.append((key, holding))
         return question
 
     def learn(self, question: Question, answer: dict[str, Any]) -> None:
         lost = set(answer["lost"])
-        for index, (key, holdings) in enumerate(question):
+        for index, (key, holding) in enumerate(question):
             if index in lost:
-                self._lose(key, holdings, "unknown")
+                self._lose(key, [holding], "unknown")
 
     def _lose(self, key: Key, holdings: list[Holding], reason: str) -> None:
         # A lock keeps its other names until the program releases it.
@@ -146,11 +147,11 @@ class Holdings:
             del keys[key]
             if not keys:
                 del self._by_owner[key.owner]
-            self._on_change(key)
 
 
-def lock_keys(fields: dict[str, Any]) -> list[Key]:
-    return [Key("lock", fields["owner"], lock["name"]) for lock in fields["locks"]]
+def entries_of(question: Question) -> list[dict[str, Any]]:
+    """Returns the field `held` of `session.get`. The lock of a call is named by its token."""
+    return [{**key._asdict(), "id": holding.token if holding.is_of_call else key.id} for key, holding in question]
 
 
 def _granted(operation: str, fields: dict[str, Any], result: dict[str, Any]) -> list[tuple[Key, bool]]:
@@ -158,7 +159,7 @@ def _granted(operation: str, fields: dict[str, Any], result: dict[str, Any]) -> 
     owner = fields["owner"]
     if operation == "lock.acquire":
         counts = result.get("counts", ())
-        return [(key, at < len(counts) and counts[at] == 1) for at, key in enumerate(lock_keys(fields))]
+        return [(Key("lock", owner, lock["name"]), at < len(counts) and counts[at] == 1) for at, lock in enumerate(fields["locks"])]
     if operation == "semaphore.acquire":
         return [(Key("semaphore", owner, fields["name"]), result.get("held") == fields["permits"])]
     if operation == "code.reserve":

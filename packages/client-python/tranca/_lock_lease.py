@@ -14,6 +14,7 @@ import os
 from collections.abc import Callable, Iterable
 from typing import Any
 
+from ._held import Fields
 from ._pending import Pending
 from ._real_time import time
 from ._session import Session
@@ -32,7 +33,8 @@ TRIES_MAX = 3
 
 class LockLease:
     """An exclusive lock that survives `close()` and a crash. Objects with the same `names` and `key` are the same holder, in every
-    process of the same client name. `token` is the fencing token of the last `acquire` or `renew` of this object."""
+    process of the same client name. Without a given key, each `acquire` is a new holder, and `key` changes when it is granted.
+    `token` is the fencing token of the last `acquire` or `renew` of this object."""
 
     def __init__(
         self, live: Callable[[], Steps[Session]], runner: Runner, namespace: str, names: str | Iterable[str], key: str | None
@@ -47,13 +49,15 @@ class LockLease:
         self.token = 0
         self._live = live
         self._runner = runner
-        identity = "\0".join([namespace, self.key, *sorted(self.names, key=lambda name: name.encode("utf-16-be"))])
-        self._session_key = hashlib.sha256(identity.encode()).digest()[:KEY_SIZE]
+        self._namespace = namespace
+        self._is_key_given = key is not None
+        # The first `acquire` of this process takes the random key out. A forked child finds none.
+        self._unused_keys = {os.getpid(): self.key}
 
     @call
     def acquire(self, duration_ms: float, wait_ms: float = 0) -> Steps[None]:
-        """Takes all names or none, for `duration_ms` from the grant: at least 2 s, and at most 24 h. If this key has the lease
-        already, its time begins anew. Refused `held`, or `timeout` when the wait is over. After an error that is no refusal, or
+        """Takes all names or none, for `duration_ms` from the grant: at least 2 s, and at most 24 h. If a given key has the
+        lease already, its time begins anew. Refused `held`, or `timeout` when the wait is over. After an error that is no refusal, or
         a cancelation, the lease may be held: `release` ends it."""
         return self._acquire(duration_ms, wait_ms)
 
@@ -73,13 +77,13 @@ class LockLease:
         """The lease ends `duration_ms` from now, which may be earlier or later than before. Less than 2 s, also 0 or less, counts
         as 2 s. Refused `notHolder` if it has ended."""
         terms = self._terms(1 if isinstance(duration_ms, (int, float)) and duration_ms <= 0 else duration_ms)
-        session = yield from self._begin()
+        session = yield from self._begin(self.key)
         self.token = yield from self._prolong(session, terms)
 
     @call
     def release(self) -> Steps[bool]:
         """Frees what this key still holds. False if that was not every name. The lease of another key stays."""
-        session = yield from self._begin()
+        session = yield from self._begin(self.key)
         was_held = True
         try:
             # If this proves that it is held, a release that is given up from here on still takes effect within two seconds.
@@ -106,11 +110,13 @@ class LockLease:
             raise ValueError(f"wait_ms: {wait_ms!r}, expected a number")
         locks = [{"name": name, "mode": "exclusive"} for name in self.names]
         until = time.monotonic() + wait_ms / 1000
+        key = self.key if self._is_key_given else self._unused_keys.pop(os.getpid(), None) or os.urandom(KEY_SIZE).hex()
         for tries in itertools.count(1):
-            session = yield from self._begin()
+            session = yield from self._begin(key)
             left_ms = min(wait_ms, max(1.0, (until - time.monotonic()) * 1000))
             try:
                 yield from self._ask(session, "lock.acquire", {"owner": HOLDER, "locks": locks, "waitMs": left_ms})
+                self.key = key
                 self.token = (yield from self._ask(session, "lock.lease", terms))["token"]
                 return
             except Refused as refusal:
@@ -118,7 +124,7 @@ class LockLease:
                 if refusal.code != "sessionUnknown" or (tries >= TRIES_MAX and not may_wait):
                     raise
 
-    def _prolong(self, session: int, terms: dict[str, Any]) -> Steps[int]:
+    def _prolong(self, session: Fields, terms: dict[str, Any]) -> Steps[int]:
         """Gives the token."""
         try:
             return int((yield from self._ask(session, "lock.lease", terms))["token"])
@@ -127,13 +133,15 @@ class LockLease:
                 raise
             raise Refused("lock.lease", "notHolder", {"name": self.names[0], "holders": []}) from None
 
-    def _begin(self) -> Steps[int]:
-        """Finds the session of the lease, or opens it."""
-        terms = {"key": self._session_key, "client": HOLDER, "installation": "production", "ttlMs": TTL_MS}
+    def _begin(self, key: str) -> Steps[Fields]:
+        """Finds the session of the lease with this key, or opens it. Returns its `session` and `key`."""
+        identity = "\0".join([self._namespace, key, *sorted(self.names, key=lambda name: name.encode("utf-16-be"))])
+        session_key = hashlib.sha256(identity.encode()).digest()[:KEY_SIZE]
+        terms = {"key": session_key, "client": HOLDER, "installation": "production", "ttlMs": TTL_MS}
         carrier = yield from self._live()
-        return int((yield from carrier.ask("session.begin", terms))["session"])
+        return {"session": (yield from carrier.ask("session.begin", terms))["session"], "key": session_key}
 
-    def _ask(self, session: int, operation: str, fields: dict[str, Any]) -> Steps[Any]:
+    def _ask(self, session: Fields, operation: str, fields: dict[str, Any]) -> Steps[Any]:
         """A request keeps its place in a queue only while its session gives signs of life."""
         carrier = yield from self._live()
         carrier.must_not_be_down("session.call")
@@ -151,5 +159,5 @@ class LockLease:
             if operation == "lock.acquire" and (beat is None or beat.is_done):
                 beat = self._send(carrier, session, Pending("session.renew", {}))
 
-    def _send(self, carrier: Session, session: int, command: Pending) -> Pending:
-        return carrier.send_detached({"session": session, "key": self._session_key, "request": os.urandom(KEY_SIZE)}, command)
+    def _send(self, carrier: Session, session: Fields, command: Pending) -> Pending:
+        return carrier.send_detached({**session, "request": os.urandom(KEY_SIZE)}, command)

@@ -6,7 +6,7 @@ import json
 from collections.abc import Iterable
 
 from ._dialects import MISTAKES
-from .errors import TrancaError
+from .errors import Refused, TrancaError
 
 
 def describe(name: str, detail: str = "") -> tuple[str, str]:
@@ -28,6 +28,16 @@ class TransactionEnded(TrancaError, ValueError):
 
     def __init__(self, what: str) -> None:
         super().__init__(*describe("transactionEnded", what))
+
+
+def lock_in_transaction(name: str, cure: str) -> TrancaError:
+    code, message = describe("lockInTransaction", cure)
+    return TrancaError(code, f"lock {name!r}: {message}. If the lock guards no rows of this transaction, pass guards_rows=False")
+
+
+def lock_lost(name: str, reason: str) -> Refused:
+    code, message = describe("lockLost", name)
+    return Refused("transaction", code, {"name": name, "reason": reason}, f": {message}")
 
 
 def nested_transaction() -> TrancaError:

@@ -7,12 +7,13 @@ from collections.abc import Callable, Iterator
 from contextlib import ExitStack, contextmanager, suppress
 from dataclasses import replace
 from typing import Any
-from weakref import WeakValueDictionary
+from weakref import WeakValueDictionary, ref
 
 from ._blocks import DrawnNumbers, gather_aborted, members_of
 from ._caller import Caller
 from ._dbapi import Connection, autocommit, driver_of, has_begun, is_autocommit, is_known_idle
 from ._driver_errors import is_write_refused
+from ._enclosing import KnownTransaction, enclosing, enter_transaction, must_hold_locks
 from ._epoch import Epoch
 from ._identity import must_be_idle, state_of
 from ._mistakes import NotInTransaction, TransactionEnded, describe, nested_transaction, transaction_lost
@@ -37,6 +38,17 @@ COUNT_MAX = 10_000
 
 # The connections that are inside `transaction`, by their `id`: each with its thread and the id of its database.
 _inside: dict[int, tuple[int, int]] = {}
+
+
+class _OwnTransaction(KnownTransaction):
+    def __init__(self, transaction: Transaction) -> None:
+        super().__init__()
+        self._transaction = ref(transaction)
+
+    @property
+    def is_open(self) -> bool:
+        transaction = self._transaction()
+        return transaction is not None and transaction._is_open
 
 
 class Transaction:
@@ -97,6 +109,7 @@ class Numbers:
                 attempt = self._enter(stack, connection)
                 transaction = Transaction(self, attempt, connection is not None)
                 try:
+                    enter_transaction(_OwnTransaction(transaction))
                     attempt.begin()
                     yield transaction
                     transaction._is_open = False
@@ -336,13 +349,15 @@ class Numbers:
 
     def _reserve(self, sequence: Sequence, after: str | None, count: int = 1, ttl_ms: int = RESERVATION_TTL_MS) -> list[DrawnNumber]:
         """From one to `count` numbers."""
+        must_hold_locks()
         terms = {"ttlMs": ttl_ms, "spec": sequence.spec, "seedIfAbsent": sequence.seed or after or None, "database": self._table.database}
         result = self._request_numbers(sequence, {**sequence._fields, **terms, "count": count if count > 1 else None})
         counter: dict[str, Any] = sequence._fields
         counter["scope"]["period"] = result["period"]
         numbers = [DrawnNumber(self._settler, counter, {**one, "row": result["row"]}) for one in [result, *result.get("more", ())]]
+        around = enclosing()
         for number in numbers:
-            number._has_document = sequence.has_document
+            number._has_document, number._enclosing = sequence.has_document, around
         return numbers
 
     def _request_numbers(self, sequence: Sequence, fields: dict[str, Any]) -> Any:

@@ -35,8 +35,6 @@ class Pending(Future):
             self.write(fields)
         # What the request is to be granted, or gives back.
         self.holding: Holding | None = None
-        # Only of a lock that gets an object: see `_turns`.
-        self.form: str | None = None
         # For requests of the session's thread: it is called with the result.
         self.on_answer: Callable[[dict[str, Any]], None] | None = None
         self.is_accepted = False
@@ -47,9 +45,6 @@ class Pending(Future):
         # `Holdings.changes` at that moment.
         self.changes = 0
         self.reissues = 0
-        # The number of times that this lock request was answered with "the owner already holds one of these locks", although
-        # this client had no record of the earlier grant. The answer with that grant may still be on its way.
-        self.unknown_grants = 0
         self.abandoned = False
         # The requests that give back what the answer has granted.
         self.undo: list[tuple[str, dict[str, Any]]] = []
@@ -57,6 +52,14 @@ class Pending(Future):
     @property
     def is_command(self) -> bool:
         return bool(_contract.OPERATIONS[self.operation].kind == "command") and not self.is_detached
+
+    @property
+    def needs_calls(self) -> bool:
+        """A member without the feature `calls` would ignore fields of this request, and let a second call into its lock."""
+        if self.operation not in ("lock.acquire", "bundle"):
+            return False
+        parts = self.fields.get("parts") or [self.fields]
+        return any(part.get(field) is not None for part in parts for field in ("call", "proofs", "hints"))
 
     def write(self, fields: dict[str, Any]) -> None:
         """Before the first sending, so that a request that is sent again has the same bytes."""

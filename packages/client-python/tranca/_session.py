@@ -20,7 +20,7 @@ from ._clock import LOOK_S, moment
 from ._codes import Codes
 from ._confirmations import Confirmations
 from ._farewell import CLOSE_ID, LostSession
-from ._holdings import Holding, Holdings, Key, lock_keys
+from ._holdings import Holding, Holdings, Key, entries_of
 from ._knocker import Knocker
 from ._line import BROKEN, EVENT, OK, PING, PONG, REFUSED, Line, frame
 from ._marks import keep_mark, show_mark
@@ -31,7 +31,6 @@ from ._search import NO_ANSWER, Search, describe, move_step
 from ._standbys import Standbys
 from ._steps import BLOCKING, Future, Steps, must_be_able_to_wait
 from ._threads import call_back, cannot_wait, log, start_own
-from ._turns import ALONE, CHAIN, REENTRANT, Turns
 from ._undo import ALWAYS_FIT, FINAL, may_wait, needs_answer, undo_of
 from .errors import Closed, Refused, SessionLost, TrancaError, Unreachable
 
@@ -50,7 +49,6 @@ LIMIT_KEPT_S = 10.0
 CLOSE_TIMEOUT_S = 5.0
 TAKEOVERS_MAX = 5
 REISSUES_MAX = 3
-UNKNOWN_GRANTS_MAX = 3
 # After a jump of the clocks, the cluster has this long to answer: the clock may only have been set.
 AFTER_JUMP_S = 2.0
 # The node has not done the request: it is asked again, elsewhere if need be.
@@ -102,8 +100,7 @@ class Session:
         self._unsent = []
         self._last_id = 0
         self._acks = []
-        self._holdings = Holdings(lambda key: self._turns.touch(key))
-        self._turns = Turns(self._holdings.of)
+        self._holdings = Holdings()
         self._confirmations = Confirmations(self._enter)
         self._check = None
         # What each address said last, since the session was last bound.
@@ -158,7 +155,6 @@ class Session:
         fields: dict,
         on_done: Optional[Callable[[], None]] = None,
         holding: Optional[Holding] = None,
-        form: Optional[str] = None,
     ) -> Steps[dict]:
         """The namespace is that of the session, if no other is named.
 
@@ -167,7 +163,7 @@ class Session:
         if operation not in _contract.OPERATIONS:
             raise ValueError(f"{operation!r} is no operation of the protocol")
         pending = Pending(operation, self.with_namespace(operation, fields))
-        pending.holding, pending.form = holding, form
+        pending.holding = holding
         if cannot_wait():
             return self._queue(pending, on_done)
         self.must_not_be_down(operation)
@@ -455,8 +451,6 @@ class Session:
                     if self._line is not line:
                         break
             self._read_inbox()
-            for pending in self._turns.advance():
-                self._enter(pending)
             self._confirmations.advance()
             self._send_farewell()
             self._send_unsent()
@@ -503,17 +497,9 @@ class Session:
             # The permits were lost after the call began, so this request could only give back later permits.
             pending.settle(error=Refused(pending.operation, "notHolder", {"reason": "unknown"}))
             return
-        if pending.form in (ALONE, CHAIN) or (pending.form == REENTRANT and self._turns.obstacle(pending)):
-            self._turns.add(pending)
-            return
-        # A turn that has come is older than this request.
-        for earlier in self._turns.advance():
-            self._enter(earlier)
         self._enter(pending)
         if pending.holding is not None:
             self._holdings.remove(pending.holding)
-        if pending.operation == "owner.release":
-            self._turns.cancel(pending.fields.get("owner"))
         self._note_release(pending)
 
     def _passes_code_on(self, fields: dict) -> bool:
@@ -552,7 +538,6 @@ class Session:
             self._undo(pending)
         elif pending.sent is None:
             self._table.pop(pending.identity, None)
-            self._turns.remove(pending)
             self._undo(pending)
             pending.settle(error=Refused(pending.operation, "canceled", {}))
         elif may_wait(pending.operation, pending.fields):
@@ -584,7 +569,7 @@ class Session:
     def _timeout(self):
         """Seconds until there is something to do though nothing comes."""
         now = time.monotonic()
-        due = [now if self._inbox else now + LOOK_S, self._turns.due, self._confirmations.due]
+        due = [now if self._inbox else now + LOOK_S, self._confirmations.due]
         if self._bound and not self._is_proof_asked:
             due.append(self._proven.monotonic + self._ttl / 3)
         if self._line is not None and self._awaited is not None and self._search is None:
@@ -747,7 +732,7 @@ class Session:
             return
         question = self._holdings.next_question()
         if question:
-            self._check = Pending("session.get", {"session": self.number, "held": [key._asdict() for key, _ in question]})
+            self._check = Pending("session.get", {"session": self.number, "held": entries_of(question)})
             self._check.on_answer = lambda answer: self._holdings.learn(question, answer)
             self._enter(self._check)
 
@@ -757,6 +742,10 @@ class Session:
         for identity in identities:
             pending = self._table.get(identity)
             if pending is None or self._line is None:
+                continue
+            if pending.needs_calls and "calls" not in self._line.welcome.get("features", ()):
+                del self._table[identity]
+                pending.settle(error=Refused(pending.operation, "levelTooLow", {"needs": 10, "level": 9}))
                 continue
             pending.sent = moment()
             if pending.first_sent is None:
@@ -835,11 +824,7 @@ class Session:
             pending.undo = [undo for undo in pending.undo if undo[0] not in ("semaphore.release", "code.release")]
         if pending.abandoned:
             self._undo(pending)
-        elif pending.form is not None and (shared := self._shared(pending, result.get("counts", ()))):
-            self._yield_turn(pending, shared)
-            return
         elif pending.holding is not None and pending.operation in GRANTS:
-            pending.holding.is_alone = pending.form == ALONE
             self._holdings.grant(pending.holding, pending.operation, pending.fields, result, pending.first_sent)
             if pending.changes != self._holdings.changes:
                 self._holdings.doubt(pending.holding.keys)
@@ -852,7 +837,6 @@ class Session:
             self._holdings.doubt(self._holdings.keys_of(pending.fields["owner"], RELEASES[pending.operation]))
         elif pending.on_answer is not None:
             pending.on_answer(result)
-        self._turns.remove(pending)
         pending.settle(result)
 
     def _later_owner_release(self, pending: Pending) -> Optional[Pending]:
@@ -862,40 +846,6 @@ class Session:
             return None
         release = self._owner_releases.get(pending.fields["owner"])
         return release if release is not None and release.identity > pending.identity else None
-
-    def _shared(self, pending: Pending, counts: "list[int]") -> "list[Key]":
-        """The names of a grant under which two tasks would work that must not."""
-        had = [key for key, count in zip(lock_keys(pending.fields), counts) if count > 1]
-        return [key for key in had if pending.form != REENTRANT or self._turns.must_wait(pending, key)]
-
-    def _yield_turn(self, pending: Pending, had: "list[Key]") -> None:
-        """The owner had the lock already: another request was on its way, or no object has it."""
-        unknown = self._without_rival(pending, had)
-        self._undo(pending)
-        if unknown and pending.form != REENTRANT:
-            self._turns.refuse(pending, "held", unknown[0])
-        else:
-            self._turns.add(pending)
-
-    def _without_rival(self, pending: Pending, keys: "list[Key]") -> "list[Key]":
-        """Returns the keys for which no other call of this client explains that the owner has the lock."""
-        others = [one for one in self._table.values() if one is not pending]
-        releases = [one.fields for one in others if one.operation == "lock.release"]
-        known = {Key("lock", fields["owner"], name) for fields in releases for name in fields["names"]}
-        unknown = [key for key in keys if not self._holdings.of(key) and key not in known]
-        if unknown and pending.unknown_grants < UNKNOWN_GRANTS_MAX:
-            # After a resume, the answer to an earlier grant may come later.
-            pending.unknown_grants += 1
-            asked = {key for one in others if one.form is not None for key in lock_keys(one.fields)}
-            return [key for key in unknown if key not in asked]
-        return unknown
-
-    def _has_met_rival(self, pending: Pending, cause: str) -> bool:
-        """Returns True if a waiting lock request was refused only because another task of its owner got one of its names first."""
-        if pending.form not in (ALONE, CHAIN) or cause not in ("upgrade", "held") or pending.abandoned or not pending.fields["waitMs"]:
-            return False
-        keys = lock_keys(pending.fields)
-        return len(self._without_rival(pending, keys)) < len(keys)
 
     def _answered(self, identity):
         pending = self._table.pop(identity, None)
@@ -946,13 +896,10 @@ class Session:
             self._busy.append((time.monotonic() + BUSY_PAUSE_S, identity))
         elif cause == "staleRequest" and pending.reissues < REISSUES_MAX:
             self._reissue(identity, pending)
-        elif self._has_met_rival(pending, cause):
-            self._turns.add(self._answered(identity))
         else:
             self._answered(identity)
             if cause not in _contract.NODE_CAUSES and not pending.is_detached:
                 self._proven = max(self._proven, pending.sent)
-            self._turns.remove(pending)
             pending.settle(error=Refused(pending.answered_as, cause, detail))
 
     def _reissue(self, identity, pending):
@@ -960,7 +907,6 @@ class Session:
         pending.reissues += 1
         del self._table[identity]
         if pending.abandoned:
-            self._turns.remove(pending)
             pending.settle(error=Refused(pending.operation, "canceled", {}))
         else:
             self._enter(pending)

@@ -18,6 +18,7 @@ from ._caller import Caller
 from ._committed import committed_numbers
 from ._dbapi import Connection, time_limit
 from ._driver_errors import is_table_too_new, is_write_refused
+from ._enclosing import Enclosing, must_hold_locks
 from ._epoch import Epoch, IntactEpoch
 from ._held_connection import HeldConnection
 from ._mistakes import TransactionEnded, transaction_failed, transaction_lost
@@ -89,6 +90,8 @@ class DrawnNumber:
         # The connection of the draw and the id of its transaction, until that has ended.
         self._drawn_in: tuple[Connection, str] | None = None
         self._is_lost = False
+        # The blocks inside which the number was drawn. A framework may verify it in another context.
+        self._enclosing = Enclosing([], [], [])
         # `verify` has found that a COMMIT would store the row. None: the engine could not be asked.
         self._is_kept: bool | None = False
         # `verify` has found that a savepoint has undone the draw.
@@ -131,8 +134,13 @@ class DrawnNumber:
     def verify(self) -> None:
         """Call it just before COMMIT, unless a savepoint has undone the draw.
 
-        Raises `transactionLost` if the transaction of the draw has ended early, as that of a deadlock victim: roll back.
+        Raises `transactionLost` if the transaction of the draw has ended early, as that of a deadlock victim, and `notHolder` if
+        an enclosing lock is lost: roll back.
         """
+        self._verify_row()
+        must_hold_locks(self._enclosing.locks)
+
+    def _verify_row(self) -> None:
         if self._is_lost:
             raise transaction_lost()
         if self._drawn_in is None:

@@ -109,9 +109,6 @@ class Runner(Protocol):
 
     def run(self, steps: Steps[Any]) -> Any: ...
 
-    def caller(self) -> object:
-        """The thread or task that is running."""
-
     def listener(self, callback: Callable[[Any], object]) -> Callable[[Any], object]:
         """A function for any thread, which runs a callback of the application where that belongs."""
 
@@ -120,9 +117,6 @@ class Blocking:
     """Waits on the caller's thread."""
 
     is_async = False
-
-    def caller(self) -> object:
-        return threading.get_ident()
 
     def listener(self, callback: Callable[[Any], object]) -> Callable[[Any], object]:
         return callback

@@ -5,6 +5,7 @@ from __future__ import annotations
 from contextlib import suppress
 
 from ._dbapi import Connection, discard, has_begun, has_transaction_blocks, query, short_transaction
+from ._enclosing import must_hold_locks
 from ._mistakes import transaction_failed, transaction_lost
 from ._table import Outcome, Row, Table, groups_of
 
@@ -69,6 +70,7 @@ class Attempt:
             self.lost = set(self._used)
             raise transaction_lost()
         kept = {row: self._kept[row] if row in self._kept else self._table.keeps_row(self.connection, row) for row in self._used}
+        must_hold_locks()
         self.may_have_committed = True
         self._exposed = set(suspects)
         self.connection.commit()

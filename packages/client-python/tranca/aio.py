@@ -19,9 +19,9 @@ from contextlib import suppress
 from typing import Any
 
 from ._connector import BaseConnector
+from ._enclosing import is_entering
 from ._loop_wait import wait_in_loop
 from ._steps import Steps
-from ._task_locks import is_entering
 from ._threads import log
 from .client import Client
 
@@ -72,9 +72,6 @@ class Call(Coroutine[Any, Any, Any]):
 
 class _Asyncio:
     is_async = True
-
-    def caller(self) -> object:
-        return asyncio.current_task()
 
     def listener(self, callback: Callable[[Any], object]) -> Callable[[Any], object]:
         loop = asyncio.get_running_loop()

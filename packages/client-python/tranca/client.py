@@ -101,8 +101,8 @@ class Client(Block):
         return Owner(self._session, name, self._runner)
 
     def lock_lease(self, names: Union[str, Iterable[str]], key: Optional[str] = None) -> LockLease:
-        """A lock that is held for a time, also beyond this session. The object alone takes nothing. `key` is any text, and by
-        default a new random one."""
+        """A lock that is held for a time, also beyond this session. The object alone takes nothing. `key` is any text. Without
+        it, each `acquire` is a new holder."""
         return LockLease(self.owner("")._live, self._runner, self.namespace, names, key)
 
     def numbers(self, connect: Any) -> Numbers:

@@ -44,6 +44,12 @@ class Refused(TrancaError):
         feature = detail.get("feature") if cause == "unknownFeature" and isinstance(detail, dict) else None
         if isinstance(feature, str) and feature.isdecimal():
             message += f": a text names a feature; for the product {feature}, pass an int"
+        if isinstance(detail, dict) and detail.get("hinted") is True:
+            message += ": the cycle is only assumed" if cause == "deadlock" else ": the holder may be the caller itself"
+            message += ", because this call began inside a lock, or its owner holds one."
+            message += " If the call is part of that lock's work, pass within=lock. If not, pass within=None"
+        if cause == "levelTooLow" and isinstance(detail, dict) and "needs" in detail:
+            message += ": upgrade all members before the libraries. An administrator begins with: tranca upgrade check"
         super().__init__(cause, message + hint)
         self.detail = detail
 

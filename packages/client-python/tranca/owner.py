@@ -6,13 +6,13 @@ With a client of `tranca.aio`, each call is awaited.
 from collections.abc import Callable, Iterable
 from typing import Any, Optional, Union
 
-from ._held import Chain, Code, EmptyLock, Grant, Lock, Number, Permits
+from ._enclosing import is_entering
+from ._held import Chain, Code, Grant, Number, Permits
 from ._holdings import Holding
-from ._real_time import time
+from ._lock import Lock
+from ._lock_call import INHERITED, LockCall
 from ._sequence import Sequence
 from ._steps import BLOCKING, Block, Steps, call
-from ._task_locks import has_lock_without_block, inside_of, is_entering, remember, within_of
-from ._turns import ALONE, CHAIN, REENTRANT
 from .errors import Closed
 
 # The package `tranca` exports the public names of this module.
@@ -49,66 +49,35 @@ class Owner(Block):
         session = yield from self._live()
         return (yield from session.ask(operation, {"owner": self.name, **fields}))
 
-    def _hold(self, operation: str, fields: dict, form: Optional[str] = None, session: Any = None) -> Steps[tuple]:
+    def _hold(self, operation: str, fields: dict, session: Any = None) -> Steps[tuple]:
         session, holding = session or (yield from self._live()), Holding()
-        result = yield from session.ask(operation, {"owner": self.name, **fields}, None, holding, form)
+        result = yield from session.ask(operation, {"owner": self.name, **fields}, None, holding)
         return session, holding, result
 
     # -- locks and codes -------------------------------------------------------------------------------------
 
     @call
-    def lock(self, names, mode="exclusive", wait_ms=WAIT_FOREVER, priority=0, company=None, branch=None, reentrant=True):
+    def lock(
+        self,
+        names,
+        mode="exclusive",
+        wait_ms=WAIT_FOREVER,
+        priority=0,
+        company=None,
+        branch=None,
+        reentrant=False,
+        *,
+        within=INHERITED,
+        guards_rows=True,
+    ):
         """One lock or several, all or none. A repeated name counts once, and an empty list locks nothing. Refused `held` with
         `wait_ms=0`, `timeout` when the wait is over. With `company` and `branch`, it is a lock of that company or branch.
 
-        An owner that has a lock gets it again at once. With `reentrant=False` it waits like anybody else, and the owner's other
-        calls wait for it, so two requests of one user exclude each other."""
-        return self._lock(names, mode, wait_ms, priority, company, branch, REENTRANT if reentrant else ALONE)
-
-    def _lock(self, names, mode, wait_ms, priority, company, branch, form):
+        The lock excludes every other call, also those of this owner. With `reentrant=True` the owner is the holder, and its other
+        re-entrant calls get the names at once. `within` and `guards_rows` are as in `Connector.lock`."""
+        is_block = is_entering.get() if self._runner.is_async else None
         names = full_names(names, company, branch)
-        if not names:
-            return EmptyLock(self._runner)
-        has_texts, has_wait = all(isinstance(name, str) for name in [self.name, *names]), isinstance(wait_ms, (int, float))
-        if has_texts:
-            names = list(dict.fromkeys(names))
-        if form == REENTRANT and not (has_texts and (has_wait or wait_ms is None)):
-            form = None  # The cluster says what is wrong.
-        if form in (ALONE, CHAIN) and not has_texts:
-            raise ValueError(f"owner {self.name!r} and names {names!r}: expected texts")
-        if form in (ALONE, CHAIN) and not has_wait:
-            raise ValueError(f"wait_ms: {wait_ms!r}, expected a number")
-        task, is_of_task = self._runner.caller(), form in (ALONE, CHAIN)
-        # A blocking call cannot see whether `with` follows, so each of its locks counts as that of its thread at first.
-        is_thread, is_block = isinstance(task, int), form == CHAIN or is_entering.get()
-        # A task of asyncio may wait for its children, which `within` cannot express. So its lock with `ofTask` is not scoped.
-        hints = {"ofTask": is_of_task or None, "scoped": is_thread or (is_block and not is_of_task) or None}
-        hints["within"] = within_of(task, self.name, is_of_task)
-        session = yield from self._live()
-        if form is not None and wait_ms and not has_lock_without_block(session, self.name, task):
-            inside = inside_of(names)
-            if inside is not None and (inside or is_thread or is_block):
-                # A block of this owner may be waiting for the calling thread or task, as for a worker of a pool.
-                hints.update(inside=inside, unsure=True)
-        lock = yield from self._request_lock(session, names, mode, wait_ms, priority, form, hints)
-        if is_of_task:
-            remember(task, self.name, lock._holding, is_block)
-        elif is_thread:
-            lock._holding.unentered = (task, time.monotonic())
-        return lock
-
-    def _lock_for_block(self, names: list[str], mode: str, wait_ms: float, priority: int, within: list[int]) -> Steps[Lock]:
-        """Takes the names for a block of `Connector.lock`, which keeps track of its own locks."""
-        hints = {"ofTask": True, "scoped": True, "within": within, "inside": inside_of(names) if wait_ms else None}
-        return (yield from self._request_lock((yield from self._live()), names, mode, wait_ms, priority, ALONE, hints))
-
-    def _request_lock(
-        self, session: Any, names: list[str], mode: str, wait_ms: float, priority: int, form: Optional[str], hints: dict[str, Any]
-    ) -> Steps[Lock]:
-        fields = {"locks": [{"name": name, "mode": mode} for name in names], "waitMs": wait_ms, "priority": priority, **hints}
-        _, holding, result = yield from self._hold("lock.acquire", fields, form, session)
-        release = {"owner": self.name, "names": names, "token": result.get("token"), "mode": mode}
-        return Lock(session, self._runner, holding, release, result)
+        return (yield from LockCall(self, names, mode, wait_ms, priority, within, guards_rows, is_block, reentrant).take(Lock))
 
     @call
     def reserve_code(self, code):
@@ -180,7 +149,7 @@ class Owner(Block):
         session, holding, result = yield from self._hold("sequence.reserve", {**sequence._fields, **terms})
         return Number(session, self._runner, holding, sequence._fields, result)
 
-    def chain(self, name, company="", branch="", spec=None, seed=None, ttl_ms=None, wait_ms=WAIT_FOREVER, period=None):
+    def chain(self, name, company="", branch="", spec=None, seed=None, ttl_ms=None, wait_ms=WAIT_FOREVER, period=None, *, within=INHERITED):
         """The next number of a chained sequence, where each document has the hash of the one before. Others wait in a queue,
         also other tasks of this owner, until the block ends. The block makes the document and calls `number.link(hash)`:
 
@@ -191,10 +160,11 @@ class Owner(Block):
 
         After an error the number goes to the next one, unless the document was sent (`depart`): then somebody has
         to settle it first, and the next ones are refused `chainOpen`. Refused `timeout` when the wait is over."""
+        names = full_names(f"sequence {name}", company, branch)
         return Chain(
             self._runner,
-            (self._session, self.name, name, company, branch),
-            lambda: self._lock(f"sequence {name}", "exclusive", wait_ms, 0, company, branch, CHAIN),
+            # The lock guards the chain in the cluster, and no rows, so it is also right inside a transaction.
+            lambda: LockCall(self, names, "exclusive", wait_ms, 0, within, guards_rows=False, is_block=True).take(Lock),
             lambda: self._reserve(self.sequence(name, company, branch, spec, seed, period), ttl_ms),
         )
 

@@ -7,7 +7,7 @@
 With an AsyncSession, await `draw_async`.
 
 The numbers are verified before COMMIT, and confirmed after it. Numbers that are not committed go back to their
-sequence when the transaction ends.
+sequence when the transaction ends. Importing this module also applies the rules for locks to all transactions of SQLAlchemy.
 """
 
 from __future__ import annotations
@@ -26,11 +26,14 @@ from ._mistakes import NotInTransaction
 from ._numbers import Numbers
 from ._sequence import Sequence
 from ._settler import DrawnNumber
+from ._sqlalchemy_transactions import follow_transactions, must_outlast_commit
 from .client import Client
 
 __all__ = ["draw", "draw_async", "draw_many", "draw_many_async"]
 
 _Drawn = TypeVar("_Drawn", DrawnNumber, DrawnNumbers)
+
+follow_transactions()
 
 
 def draw(client: Client | BaseConnector, session: Any, sequence: Sequence | str, after: str | None = None, **options: Any) -> DrawnNumber:
@@ -109,6 +112,7 @@ def _follow(connection: Any) -> OpenNumbers:
     def on_commit(connection: Any, *_: object) -> None:
         with _waits_of(connection):
             numbers.verify(lambda: connection.connection.rollback())
+            must_outlast_commit(connection, numbers.kept)
 
     def on_prepare(connection: Any, *_: object) -> None:
         """Another connection may commit a prepared transaction, so only the table knows its end."""

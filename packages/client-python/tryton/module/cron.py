@@ -47,8 +47,9 @@ class _LockGuard:
 
     def end_task(self) -> bool:
         """Returns whether the task stays due."""
-        self._is_running = False
-        return self._was_refused
+        # A draw inside the lost lock fails the task before its COMMIT is refused.
+        has_lost_lock, self._is_running = self._is_running and not self._lock.is_held, False
+        return self._was_refused or has_lost_lock
 
     def tpc_vote(self, _transaction: Any) -> None:
         if self._is_running:

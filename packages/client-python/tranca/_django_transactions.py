@@ -1,0 +1,70 @@
+"""What locks need of Django's transactions. It works without `tranca.django`, and never imports Django by itself."""
+
+from __future__ import annotations
+
+import functools
+import sys
+from collections.abc import Callable
+from contextlib import suppress
+from typing import Any
+
+from .errors import TrancaError
+
+
+def is_in_atomic() -> bool:
+    """Whether this thread is inside `transaction.atomic`. The transactions of Django's `TestCase` do not count."""
+    return any(connection.in_atomic_block and not _is_only_of_test(connection) for connection in _connections())
+
+
+def guard_commits(check: Callable[[], None]) -> None:
+    """Makes the connections of this thread, and those that open later, roll back instead of a COMMIT if `check` raises."""
+    if _handler() is None:
+        return
+    _guard_later_connections(check)
+    for connection in _connections():
+        if "tranca_is_guarded" not in vars(connection):
+            _guard(connection, check)
+
+
+def _guard(connection: Any, check: Callable[[], None]) -> None:
+    """Django has no hook before COMMIT, so this one connection gets another method."""
+    commit = connection.commit
+
+    def checked_commit() -> None:
+        try:
+            check()
+        except TrancaError:
+            # Django rolls back only after errors of the database, and may commit when it turns autocommit on again.
+            with suppress(Exception):  # The first error says more.
+                connection.rollback()
+            raise
+        commit()
+
+    connection.commit, connection.tranca_is_guarded = checked_commit, True
+
+
+@functools.cache
+def _guard_later_connections(check: Callable[[], None]) -> None:
+    from django.db.backends.signals import connection_created
+
+    connection_created.connect(lambda **_: guard_commits(check), weak=False)
+
+
+def _handler() -> Any:
+    """Returns `django.db.connections`, or None in a program that has not set up Django."""
+    handler = getattr(sys.modules.get("django.db"), "connections", None)
+    return handler if handler is not None and sys.modules["django.conf"].settings.configured else None
+
+
+def _connections() -> list[Any]:
+    """Returns the connections that this thread has used. `connections.all()` would load the driver of every database."""
+    handler = _handler()
+    found = [] if handler is None else [getattr(handler._connections, alias, None) for alias in handler]
+    return [connection for connection in found if connection is not None]
+
+
+def _is_only_of_test(connection: Any) -> bool:
+    if hasattr(connection, "atomic_blocks"):
+        return all(block._from_testcase for block in connection.atomic_blocks)
+    # Before version 4.1, Django records only that a `TestCase` is running.
+    return not getattr(sys.modules["django.db.transaction"].Atomic, "_ensure_durability", True)

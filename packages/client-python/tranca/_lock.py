@@ -1,0 +1,145 @@
+"""The lock that one call gets. It has a grant of its own, or uses those of enclosing locks, or both.
+
+Threads share grants without a mutex, because a finalizer may release a lock at any point.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from typing import TYPE_CHECKING
+
+from ._enclosing import enclosing, enter_block
+from ._held import LockGrant
+from ._steps import Block, Future, Steps, call
+from ._threads import call_back
+from .errors import Refused
+
+if TYPE_CHECKING:
+    from ._lock_call import LockCall
+
+
+class HeldLock:
+    """The value that `with connector.lock(...) as lock` binds. It has the locked `names` and the fencing `token`. Give the token
+    to whatever the lock protects, and refuse smaller ones there."""
+
+    def __init__(self, call: LockCall) -> None:
+        self.names = list(call.names)
+        self.token = 0
+        self._call = call
+        self._runner = call.owner._runner
+        self._grants: list[LockGrant] = []
+        # The grant of this call's own request. None if enclosing locks have all its names.
+        self._own: LockGrant | None = None
+        # The locks that were proven to enclose this one. A call that passes this lock proves them too.
+        self._outer: list[HeldLock] = []
+        # True until the program releases the lock, even if it is lost.
+        self._is_open = True
+        # The grants whose last user was this lock, so that it must release them.
+        self._unused: list[LockGrant] = []
+        # Its result is the reason for a loss, or None after the release.
+        self._end = Future()
+
+    @property
+    def is_held(self) -> bool:
+        """The lock was neither released nor lost, and the session is guaranteed at this moment."""
+        return not self._end.is_done and all(grant.is_held for grant in self._grants)
+
+    @property
+    def loss_reason(self) -> str | None:
+        """None, or `forced`, `ownerReleased`, `sessionLost`, `closed` or `unknown`."""
+        self._note_loss()
+        reason: str | None = self._end.result
+        return reason
+
+    def on_lost(self, callback: Callable[[str], object]) -> None:
+        """Runs `callback(reason)` once if one of the names is lost: on a new thread, or with `tranca.aio` in the caller's loop."""
+        end, callback = self._end, self._runner.listener(callback)
+        end.listen(lambda: None if end.result is None else call_back(callback, end.result))
+
+    @call
+    def wait_lost(self, timeout: float | None = None) -> Steps[bool]:
+        """Waits until the lock is lost, and returns True. Returns False if it is released or `timeout` seconds pass first."""
+        yield self._end, timeout
+        return self.loss_reason is not None
+
+    def _note_loss(self) -> None:
+        for grant in self._grants:
+            if not self._end.is_done and (reason := grant.loss_reason) is not None:
+                self._end.settle(reason)
+
+    def _use(self, grant: LockGrant) -> None:
+        self._grants.append(grant)
+        grant.users.add(self)
+        self.token = max(self.token, grant.token)
+        grant._holding.end.listen(self._note_loss)
+
+    def _begin_block(self) -> None:
+        if self.names:
+            enter_block(self, self._call.within is None)
+
+    def _leave(self) -> None:
+        self._is_open = False
+        self._end.settle(None)
+        self._outer = []
+        for grant in self._grants:
+            grant._holding.end.forget(self._note_loss)
+            if self in grant.users:
+                grant.users.discard(self)
+                if not grant.users:
+                    self._unused.append(grant)
+
+    def _abandon(self) -> None:
+        """Releases the lock without waiting for the answers."""
+        self._leave()
+        for grant in self._unused:
+            grant._abandon_block()
+
+    def _exit(self, has_failed: bool) -> Steps[None]:
+        self._leave()
+        rest = self._unused.copy()
+        try:
+            while rest:
+                yield from rest.pop()._exit(False)
+        finally:
+            for grant in rest:
+                grant._abandon_block()
+        if self._end.result not in (None, "closed"):
+            for grant in self._grants:
+                grant.must_not_be_lost("lock.release")
+
+
+class Lock(HeldLock, Block):
+    """The result of `Owner.lock`. It is a handle, which any thread may keep and release, until `with` makes it a block."""
+
+    @call
+    def release(self) -> Steps[None]:
+        """Gives the lock back. A second call does nothing, nor does one after the client was closed. After a loss it raises
+        Refused or SessionLost: it may have been somebody else's by now."""
+        return self._exit(False)
+
+    @call
+    def downgrade(self) -> Steps[None]:
+        """Exclusive becomes shared: others read as well, and nobody gets in between. The names of an enclosing lock do not change.
+        A re-entrant name stays exclusive while its owner has another exclusive lock on it."""
+        own = self._own
+        if own is None:
+            return
+        if not self._is_open:
+            raise Refused("lock.downgrade", "notHolder", {"name": self.names[0], "holders": []})
+        # Set first, so that a nested call on another thread either sees it or is seen here.
+        was_exclusive, own.is_exclusive = own.is_exclusive, False
+        if was_exclusive and len(own.users) > 1:
+            own.is_exclusive = True
+            raise ValueError("downgrade: a nested call still uses the names of this lock: wait for that call first")
+        yield from own.downgrade()
+
+    def _enter(self) -> Steps[Lock]:
+        if self._own is not None and not self._call.is_block:
+            self._own._holding.is_handle = False
+            try:
+                self._call.must_be_outside(enclosing(self._call.within is None), self._own.names)
+            except Exception:
+                yield from self._end_block(True)
+                raise
+        self._begin_block()
+        return self
