@@ -266,6 +266,13 @@ class ScheduledTasks(unittest.TestCase):
     def test_a_task_whose_lock_was_forced_commits_nothing_and_stays_due(self) -> None:
         self.check_loss(self.force_lock, tranca.Refused)
 
+    def test_a_task_that_fails_before_its_commit_because_of_the_loss_stays_due(self) -> None:
+        def verify_after_loss() -> None:
+            self.force_lock()
+            must_hold_locks()
+
+        self.check_loss(verify_after_loss, tranca.Refused)
+
     def test_a_task_whose_machine_slept_commits_nothing_and_stays_due(self) -> None:
         def sleep() -> None:
             # The machine wakes, and has not heard from the cluster yet.
