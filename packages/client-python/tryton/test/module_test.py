@@ -266,12 +266,15 @@ class ScheduledTasks(unittest.TestCase):
     def test_a_task_whose_lock_was_forced_commits_nothing_and_stays_due(self) -> None:
         self.check_loss(self.force_lock, tranca.Refused)
 
-    def test_a_task_that_fails_before_its_commit_because_of_the_loss_stays_due(self) -> None:
-        def verify_after_loss() -> None:
-            self.force_lock()
-            must_hold_locks()
+    def test_a_task_whose_draw_fails_after_the_loss_stays_due(self) -> None:
+        sequences = Sequences()
+        sequences.create()
 
-        self.check_loss(verify_after_loss, tranca.Refused)
+        def draw_after_loss() -> None:
+            self.force_lock()
+            sequences.model(sequences.id_).get()
+
+        self.check_loss(draw_after_loss, tranca.Refused)
 
     def test_a_task_whose_machine_slept_commits_nothing_and_stays_due(self) -> None:
         def sleep() -> None:
