@@ -5,6 +5,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 from dataclasses import dataclass
+from itertools import takewhile
 from typing import TYPE_CHECKING, Any, TypeVar
 
 from ._enclosing import Enclosing, enclosing, must_be_outside
@@ -83,9 +84,10 @@ class LockCall:
             must_be_outside(around.transactions, fresh[0])
 
     def _passed(self) -> list[HeldLock]:
-        """Returns the lock of `within` after the locks around it. A released lock proves nothing."""
-        within = self.within
-        return [*within._outer, within] if isinstance(within, HeldLock) and within._is_open else []
+        """Returns the lock of `within` after the locks around it. A released lock proves nothing, nor do those around it."""
+        if not isinstance(self.within, HeldLock):
+            return []
+        return list(takewhile(lambda lock: lock._is_open, [self.within, *reversed(self.within._outer)]))[::-1]
 
     def _borrow(self, lock: HeldLock, around: Enclosing) -> list[str]:
         """Lets `lock` use the grants of proven locks that have its names. Returns the names that the cluster must grant."""
