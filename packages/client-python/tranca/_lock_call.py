@@ -40,7 +40,7 @@ class LockCall:
     owner: Owner
     names: list[str]
     mode: str
-    wait_ms: float | None
+    wait_ms: float
     priority: int
     within: HeldLock | None
     guards_rows: bool
@@ -55,7 +55,7 @@ class LockCall:
             raise ValueError(f"names: {self.names!r}, expected texts")
         if self.mode not in ("exclusive", "shared"):
             raise ValueError(f"mode: {self.mode!r}, expected exclusive or shared")
-        if not (self.wait_ms is None or isinstance(self.wait_ms, (int, float))):
+        if not isinstance(self.wait_ms, (int, float)):
             raise ValueError(f"wait_ms: {self.wait_ms!r}, expected a number")
         if not (self.within is None or self.within is INHERITED or isinstance(self.within, HeldLock)):
             raise ValueError(f"within: {type(self.within).__name__}, expected the lock that `with ... as lock` binds, or None")

@@ -110,7 +110,7 @@ class LockLease:
             raise ValueError(f"wait_ms: {wait_ms!r}, expected a number")
         locks = [{"name": name, "mode": "exclusive"} for name in self.names]
         until = time.monotonic() + wait_ms / 1000
-        key = self.key if self._is_key_given else self._unused_keys.pop(os.getpid(), None) or os.urandom(KEY_SIZE).hex()
+        key = self.key if self._is_key_given else self._unused_keys.pop(os.getpid(), "") or os.urandom(KEY_SIZE).hex()
         for tries in itertools.count(1):
             session = yield from self._begin(key)
             left_ms = min(wait_ms, max(1.0, (until - time.monotonic()) * 1000))
