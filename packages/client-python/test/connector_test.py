@@ -435,7 +435,7 @@ class Locks(Case):
         threads, connector = self.threads(), self.blocking()
 
         def work(owner: str, names: list[str]) -> None:
-            with connector.owner(owner).lock(names):
+            with connector.owner(owner).lock(names, within=None):
                 pass
 
         with connector.owner("ana").lock("a"):

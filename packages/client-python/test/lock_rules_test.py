@@ -131,9 +131,9 @@ class Proofs(Case):
 
     async def test_a_double_click_on_the_block_of_an_owner_is_no_hint(self):
         threads, ana, bia = self.threads(), self.blocking().owner("ana"), self.awaited().owner("bia")
-        with ana.lock("a"):
-            self.assertNotIn("hinted", threads.submit(refusal_of, lambda: ana.lock("a", wait_ms=0)).result().detail)
         stranger = contextvars.Context()
+        with ana.lock("a"):
+            self.assertNotIn("hinted", threads.submit(stranger.run, refusal_of, lambda: ana.lock("a", wait_ms=0)).result().detail)
         async with bia.lock("a"):
             self.assertNotIn("hinted", (await stranger.run(asyncio.create_task, refusal_of_task(lambda: bia.lock("a", wait_ms=0)))).detail)
 
