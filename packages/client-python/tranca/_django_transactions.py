@@ -5,10 +5,9 @@ from __future__ import annotations
 import functools
 import sys
 from collections.abc import Callable
-from contextlib import suppress
 from typing import Any
 
-from .errors import TrancaError
+from ._mistakes import rolling_back
 
 
 def is_in_atomic() -> bool:
@@ -31,13 +30,8 @@ def _guard(connection: Any, check: Callable[[], None]) -> None:
     commit = connection.commit
 
     def checked_commit() -> None:
-        try:
+        with rolling_back(connection.rollback):
             check()
-        except TrancaError:
-            # Django rolls back only after errors of the database, and may commit when it turns autocommit on again.
-            with suppress(Exception):  # The first error says more.
-                connection.rollback()
-            raise
         commit()
 
     connection.commit, connection.tranca_is_guarded = checked_commit, True

@@ -9,7 +9,7 @@ from __future__ import annotations
 import os
 import sys
 import threading
-from collections.abc import Iterable
+from collections.abc import Callable, Iterable
 from contextvars import ContextVar
 from typing import TYPE_CHECKING, NamedTuple
 
@@ -47,29 +47,12 @@ def here() -> Place:
     return Place(os.getpid(), _thread.identity, task)
 
 
-class KnownTransaction:
-    """A transaction of the library or of an adapter."""
+class KnownTransaction(NamedTuple):
+    """A transaction of the library or of an adapter. `cure` says how the program can lock in the database instead."""
 
-    # How the program can lock in the database instead.
-    cure = "SELECT ... FOR UPDATE"
-
-    def __init__(self) -> None:
-        self.place = here()
-
-    @property
-    def is_open(self) -> bool:
-        raise NotImplementedError
-
-    @property
-    def refuses_locks(self) -> bool:
-        return True
-
-
-class _Block(NamedTuple):
-    lock: HeldLock
-    place: Place
-    # The call has `within=None`.
-    drops_inherited: bool
+    cure: str
+    is_open: Callable[[], bool]
+    refuses_locks: Callable[[], bool] = lambda: True
 
 
 class Enclosing(NamedTuple):
@@ -81,44 +64,44 @@ class Enclosing(NamedTuple):
     transactions: list[KnownTransaction]
 
 
-_entered: ContextVar[tuple[_Block | KnownTransaction, ...]] = ContextVar("tranca_enclosing", default=())
+_entered: ContextVar[tuple[tuple[HeldLock | KnownTransaction, Place], ...]] = ContextVar("tranca_enclosing", default=())
 # True while `async with` awaits a call of `tranca.aio`. A lock of that call is a block, and no handle.
 is_entering: ContextVar[bool] = ContextVar("tranca_is_entering", default=False)
 
 
-def enter_block(lock: HeldLock, drops_inherited: bool) -> None:
-    _entered.set((*_still_open(), _Block(lock, here(), drops_inherited)))
-    guard_commits(must_hold_locks)
-
-
-def enter_transaction(transaction: KnownTransaction) -> None:
-    _entered.set((*_still_open(), transaction))
+def enter(entered: HeldLock | KnownTransaction) -> None:
+    """Records that the running code is inside this block or transaction, for as long as that is open."""
+    _entered.set((*_still_open(), (entered, here())))
+    if not isinstance(entered, KnownTransaction):
+        guard_commits(must_hold_locks)
 
 
 def enclosing(drops_inherited: bool = False) -> Enclosing:
-    """Returns the blocks and transactions around the running code, as far as they are still open."""
-    found: list[_Block | KnownTransaction] = []
-    for entry in _still_open():
-        if isinstance(entry, _Block) and entry.drops_inherited:
-            found = [one for one in found if one.place == entry.place]
-        found.append(entry)
-    if not found:
-        return Enclosing([], [], [])
-    place = here()
-    # The child of a fork has none of its parent's locks.
-    found = [one for one in found if (one.place == place if drops_inherited else one.place.process == place.process)]
-    blocks = [one for one in found if isinstance(one, _Block)]
-    transactions = [one for one in found if isinstance(one, KnownTransaction)]
-    return Enclosing([one.lock for one in blocks], [one.lock for one in blocks if one.place == place], transactions)
+    """Returns the open blocks and transactions around the running code. With `drops_inherited`, and inside a block whose call
+    has `within=None`, those that were entered at another place are left out."""
+    found: list[tuple[HeldLock | KnownTransaction, Place]] = []
+    for entered, place in _still_open():
+        if not isinstance(entered, KnownTransaction) and entered._call.within is None:
+            found = [one for one in found if one[1] == place]
+        found.append((entered, place))
+    around, own = Enclosing([], [], []), here()
+    for entered, place in found:
+        # The child of a fork has none of its parent's locks.
+        if place.process != own.process or (drops_inherited and place != own):
+            continue
+        if isinstance(entered, KnownTransaction):
+            around.transactions.append(entered)
+        else:
+            around.locks.append(entered)
+            around.proven.extend([entered] if place == own else [])
+    return around
 
 
-def must_be_outside(transactions: Iterable[KnownTransaction], name: str) -> None:
-    """Refuses a block that takes the lock `name` inside one of these transactions, or inside one of Django."""
-    if is_in_atomic():
-        raise lock_in_transaction(name, DJANGO_CURE)
-    for transaction in transactions:
-        if transaction.refuses_locks:
-            raise lock_in_transaction(name, transaction.cure)
+def must_be_outside(around: Enclosing, name: str) -> None:
+    """Refuses a block that takes the lock `name` inside a known transaction, or inside one of Django."""
+    cures = [DJANGO_CURE] if is_in_atomic() else [one.cure for one in around.transactions if one.refuses_locks()]
+    if cures:
+        raise lock_in_transaction(name, cures[0])
 
 
 def must_hold_locks(earlier: Iterable[HeldLock] = ()) -> None:
@@ -129,5 +112,5 @@ def must_hold_locks(earlier: Iterable[HeldLock] = ()) -> None:
             raise lock_lost(lock.names[0], lock.loss_reason or "unknown")
 
 
-def _still_open() -> list[_Block | KnownTransaction]:
-    return [one for one in _entered.get() if (one.lock._is_open if isinstance(one, _Block) else one.is_open)]
+def _still_open() -> list[tuple[HeldLock | KnownTransaction, Place]]:
+    return [(one, place) for one, place in _entered.get() if (one.is_open() if isinstance(one, KnownTransaction) else one._is_open)]

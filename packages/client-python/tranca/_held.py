@@ -22,13 +22,45 @@ Fields = dict[str, Any]
 _GONE = ("notHolder", "unknownGrant", "reservationLost")
 
 
-class Possession(Block):
+class Losable:
+    """Reports the loss of something that the cluster has granted."""
+
+    _runner: Runner
+    # Its result is the reason for the loss, or None if the program has given it back.
+    _ended: Future
+
+    @property
+    def loss_reason(self) -> str | None:
+        """None, or `forced`, `idle`, `excluded`, `expired`, `ownerReleased`, `sessionLost`, `closed` or `unknown`."""
+        self._note_loss()
+        reason: str | None = self._ended.result
+        return reason
+
+    def _note_loss(self) -> None:
+        raise NotImplementedError
+
+    def on_lost(self, callback: Callable[[str], object]) -> None:
+        """`callback(reason)` runs once, also if the loss has already happened. Giving back is no loss.
+
+        It runs on a new thread. With `tranca.aio` it runs in the caller's loop, and may be an `async def`."""
+        end, callback = self._ended, self._runner.listener(callback)
+        end.listen(lambda: None if end.result is None else call_back(callback, end.result))
+
+    @call
+    def wait_lost(self, timeout: float | None = None) -> Steps[bool]:
+        """True: it is lost. False: it was given back, or `timeout` seconds are over."""
+        yield self._ended, timeout
+        return self.loss_reason is not None
+
+
+class Possession(Losable, Block):
     """What all of them have in common."""
 
     def __init__(self, session: Session, runner: Runner, holding: Holding, fields: Fields) -> None:
         self._session = session
         self._runner = runner
         self._holding = holding
+        self._ended = holding.end
         self._fields = fields
 
     @property
@@ -36,26 +68,9 @@ class Possession(Block):
         """It was neither given back nor lost, and the session is guaranteed at this moment."""
         return not self._holding.end.is_done and self._holding.seconds_left() > 0 and self._session.remaining > 0
 
-    @property
-    def loss_reason(self) -> str | None:
-        """None, or `forced`, `idle`, `excluded`, `expired`, `ownerReleased`, `sessionLost`, `closed` or `unknown`."""
+    def _note_loss(self) -> None:
         if not self._session.has_ended and self._holding.seconds_left() <= 0:
             self._holding.end.settle("expired")
-        reason: str | None = self._holding.end.result
-        return reason
-
-    def on_lost(self, callback: Callable[[str], object]) -> None:
-        """`callback(reason)` runs once, also if the loss has already happened. Giving back is no loss.
-
-        It runs on a new thread. With `tranca.aio` it runs in the caller's loop, and may be an `async def`."""
-        end, callback = self._holding.end, self._runner.listener(callback)
-        end.listen(lambda: None if end.result is None else call_back(callback, end.result))
-
-    @call
-    def wait_lost(self, timeout: float | None = None) -> Steps[bool]:
-        """True: it is lost. False: it was given back, or `timeout` seconds are over."""
-        yield self._holding.end, timeout
-        return self.loss_reason is not None
 
     def _use(self, operation: str, on_done: Callable[[], None] | None = None, **more: Any) -> Steps[None]:
         try:
@@ -110,10 +125,13 @@ class Held(Possession):
 
     def _must_not_be_lost(self) -> None:
         self._holding.end.settle(None)
-        reason = self._holding.end.result
-        if reason not in (None, "closed"):
+        if self._holding.end.result != "closed":
+            self._must_be_kept(self._RELEASE)
+
+    def _must_be_kept(self, operation: str) -> None:
+        if (reason := self.loss_reason) is not None:
             self._session.must_be_alive()
-            raise Refused(self._RELEASE, "notHolder", {"reason": reason})
+            raise Refused(operation, "notHolder", {"reason": reason})
 
     def _on_released(self) -> None:
         self._is_released = True
@@ -132,11 +150,6 @@ class LockGrant(Held):
         self.is_exclusive: bool = fields["mode"] == "exclusive"
         # The lock of the request, and the nested locks that use its names. The last one releases the grant.
         self.users: set[object] = set()
-
-    def must_not_be_lost(self, operation: str) -> None:
-        if (reason := self.loss_reason) is not None:
-            self._session.must_be_alive()
-            raise Refused(operation, "notHolder", {"reason": reason})
 
     def downgrade(self) -> Steps[None]:
         own = Future()

@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 from collections.abc import Callable
-from contextlib import suppress
 
 from ._dbapi import Connection, driver_of
+from ._mistakes import rolling_back
 from ._settler import RETRY_S, DrawnNumber
 from .errors import TrancaError
 
@@ -36,9 +36,8 @@ class OpenNumbers:
             except TrancaError as error:
                 errors.append(error)
         if errors:
-            with suppress(Exception):  # The first error says more.
-                roll_back()
-            raise errors[0]
+            with rolling_back(roll_back):
+                raise errors[0]
 
     def confirm(self) -> None:
         """The COMMIT has succeeded, and its connection is still taken."""

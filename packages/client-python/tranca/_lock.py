@@ -5,20 +5,18 @@ Threads share grants without a mutex, because a finalizer may release a lock at 
 
 from __future__ import annotations
 
-from collections.abc import Callable
 from typing import TYPE_CHECKING
 
-from ._enclosing import enclosing, enter_block
-from ._held import LockGrant
+from ._enclosing import enclosing, enter, must_be_outside
+from ._held import LockGrant, Losable
 from ._steps import Block, Future, Steps, call
-from ._threads import call_back
 from .errors import Refused
 
 if TYPE_CHECKING:
     from ._lock_call import LockCall
 
 
-class HeldLock:
+class HeldLock(Losable):
     """The value that `with connector.lock(...) as lock` binds. It has the locked `names` and the fencing `token`. Give the token
     to whatever the lock protects, and refuse smaller ones there."""
 
@@ -36,36 +34,17 @@ class HeldLock:
         self._is_open = True
         # The grants whose last user was this lock, so that it must release them.
         self._unused: list[LockGrant] = []
-        # Its result is the reason for a loss, or None after the release.
-        self._end = Future()
+        self._ended = Future()
 
     @property
     def is_held(self) -> bool:
         """The lock was neither released nor lost, and the session is guaranteed at this moment."""
-        return not self._end.is_done and all(grant.is_held for grant in self._grants)
-
-    @property
-    def loss_reason(self) -> str | None:
-        """None, or `forced`, `ownerReleased`, `sessionLost`, `closed` or `unknown`."""
-        self._note_loss()
-        reason: str | None = self._end.result
-        return reason
-
-    def on_lost(self, callback: Callable[[str], object]) -> None:
-        """Runs `callback(reason)` once if one of the names is lost: on a new thread, or with `tranca.aio` in the caller's loop."""
-        end, callback = self._end, self._runner.listener(callback)
-        end.listen(lambda: None if end.result is None else call_back(callback, end.result))
-
-    @call
-    def wait_lost(self, timeout: float | None = None) -> Steps[bool]:
-        """Waits until the lock is lost, and returns True. Returns False if it is released or `timeout` seconds pass first."""
-        yield self._end, timeout
-        return self.loss_reason is not None
+        return not self._ended.is_done and all(grant.is_held for grant in self._grants)
 
     def _note_loss(self) -> None:
         for grant in self._grants:
-            if not self._end.is_done and (reason := grant.loss_reason) is not None:
-                self._end.settle(reason)
+            if not self._ended.is_done and (reason := grant.loss_reason) is not None:
+                self._ended.settle(reason)
 
     def _use(self, grant: LockGrant) -> None:
         self._grants.append(grant)
@@ -75,11 +54,11 @@ class HeldLock:
 
     def _begin_block(self) -> None:
         if self.names:
-            enter_block(self, self._call.within is None)
+            enter(self)
 
     def _leave(self) -> None:
         self._is_open = False
-        self._end.settle(None)
+        self._ended.settle(None)
         self._outer = []
         for grant in self._grants:
             grant._holding.end.forget(self._note_loss)
@@ -103,9 +82,9 @@ class HeldLock:
         finally:
             for grant in rest:
                 grant._abandon_block()
-        if self._end.result not in (None, "closed"):
+        if self._ended.result not in (None, "closed"):
             for grant in self._grants:
-                grant.must_not_be_lost("lock.release")
+                grant._must_be_kept("lock.release")
 
 
 class Lock(HeldLock, Block):
@@ -137,7 +116,8 @@ class Lock(HeldLock, Block):
         if self._own is not None and not self._call.is_block:
             self._own._holding.is_handle = False
             try:
-                self._call.must_be_outside(enclosing(self._call.within is None), self._own.names)
+                if self._call.guards_rows:
+                    must_be_outside(enclosing(self._call.within is None), self._own.names[0])
             except Exception:
                 yield from self._end_block(True)
                 raise

@@ -24,15 +24,8 @@ TOKENS_MAX = 64
 LISTED_HANDLES_MAX = 16
 
 _L = TypeVar("_L", bound=HeldLock)
-
-
-class _Inherited:
-    def __repr__(self) -> str:
-        return "<inherited>"
-
-
 # The default of `within`. None has a meaning of its own.
-INHERITED: Any = _Inherited()
+INHERITED: Any = object()
 
 
 @dataclass
@@ -69,8 +62,8 @@ class LockCall:
                 fresh = self._borrow(lock, around)
                 # Another thread may have released an enclosing lock meanwhile, and with it a grant that this one was to use.
                 if all(outer._is_open for outer in lock._outer):
-                    if self.is_block:
-                        self.must_be_outside(around, fresh)
+                    if self.is_block and self.guards_rows and fresh:
+                        must_be_outside(around, fresh[0])
                     if self.names:
                         yield from self._ask(lock, around, fresh)
                     return lock
@@ -78,10 +71,6 @@ class LockCall:
                 lock._abandon()
                 raise
             lock._abandon()
-
-    def must_be_outside(self, around: Enclosing, fresh: list[str]) -> None:
-        if fresh and self.guards_rows:
-            must_be_outside(around.transactions, fresh[0])
 
     def _passed(self) -> list[HeldLock]:
         """Returns the lock of `within` after the locks around it. A released lock proves nothing, nor do those around it."""
@@ -93,7 +82,7 @@ class LockCall:
         """Lets `lock` use the grants of proven locks that have its names. Returns the names that the cluster must grant."""
         passed = self._passed()
         for grant in passed[-1]._grants if passed else ():
-            grant.must_not_be_lost("lock.acquire")
+            grant._must_be_kept("lock.acquire")
         # A block of this task also proves the lock that it has passed as `within`.
         blocks = [outer for block in around.proven for outer in [*block._call._passed(), block]]
         proven = [outer for outer in blocks if self._may_borrow_from(outer._call)] + passed
@@ -103,7 +92,7 @@ class LockCall:
             if grant.name_set.isdisjoint(fresh) or self._upgrades(grant):
                 continue
             lock._use(grant)
-            grant.must_not_be_lost("lock.acquire")
+            grant._must_be_kept("lock.acquire")
             if self.mode == "exclusive" and not grant.is_exclusive:
                 detail = {"name": next(name for name in fresh if name in grant.name_set), "holders": []}
                 raise Refused("lock.acquire", "upgrade", detail, ": the enclosing lock has this name in shared mode")
@@ -135,7 +124,7 @@ class LockCall:
             lock._use(lock._own)
             holding.is_handle = terms["call"] == "block" and self.is_block is None
         for grant in borrowed:
-            grant.must_not_be_lost("lock.acquire")
+            grant._must_be_kept("lock.acquire")
 
     def _nesting(self, session: Session, lock: HeldLock, around: Enclosing) -> dict[str, Any]:
         """Returns the fields `call`, `proofs` and `hints`."""

@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Iterable
+from collections.abc import Callable, Iterable, Iterator
+from contextlib import contextmanager, suppress
 
 from ._dialects import MISTAKES
 from .errors import Refused, TrancaError
@@ -28,6 +29,17 @@ class TransactionEnded(TrancaError, ValueError):
 
     def __init__(self, what: str) -> None:
         super().__init__(*describe("transactionEnded", what))
+
+
+@contextmanager
+def rolling_back(roll_back: Callable[[], object]) -> Iterator[None]:
+    """For a check before a framework's COMMIT. A framework does not expect our error there, and may still commit later."""
+    try:
+        yield
+    except TrancaError:
+        with suppress(Exception):  # The first error says more.
+            roll_back()
+        raise
 
 
 def lock_in_transaction(name: str, cure: str) -> TrancaError:

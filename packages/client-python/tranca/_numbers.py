@@ -7,13 +7,13 @@ from collections.abc import Callable, Iterator
 from contextlib import ExitStack, contextmanager, suppress
 from dataclasses import replace
 from typing import Any
-from weakref import WeakValueDictionary, ref
+from weakref import WeakValueDictionary
 
 from ._blocks import DrawnNumbers, gather_aborted, members_of
 from ._caller import Caller
 from ._dbapi import Connection, autocommit, driver_of, has_begun, is_autocommit, is_known_idle
 from ._driver_errors import is_write_refused
-from ._enclosing import KnownTransaction, enclosing, enter_transaction, must_hold_locks
+from ._enclosing import KnownTransaction, enclosing, enter, must_hold_locks
 from ._epoch import Epoch
 from ._identity import must_be_idle, state_of
 from ._mistakes import NotInTransaction, TransactionEnded, describe, nested_transaction, transaction_lost
@@ -38,17 +38,6 @@ COUNT_MAX = 10_000
 
 # The connections that are inside `transaction`, by their `id`: each with its thread and the id of its database.
 _inside: dict[int, tuple[int, int]] = {}
-
-
-class _OwnTransaction(KnownTransaction):
-    def __init__(self, transaction: Transaction) -> None:
-        super().__init__()
-        self._transaction = ref(transaction)
-
-    @property
-    def is_open(self) -> bool:
-        transaction = self._transaction()
-        return transaction is not None and transaction._is_open
 
 
 class Transaction:
@@ -108,8 +97,10 @@ class Numbers:
             with ExitStack() as stack:
                 attempt = self._enter(stack, connection)
                 transaction = Transaction(self, attempt, connection is not None)
+                ended = Future()
+                stack.callback(ended.settle)
+                enter(KnownTransaction("SELECT ... FOR UPDATE", lambda: not ended.is_done))
                 try:
-                    enter_transaction(_OwnTransaction(transaction))
                     attempt.begin()
                     yield transaction
                     transaction._is_open = False

@@ -5,18 +5,15 @@ from __future__ import annotations
 import sys
 from collections.abc import Callable
 from dataclasses import replace
-from typing import TYPE_CHECKING
 
 from ._enclosing import Place, here
 from ._lock import HeldLock
 from ._lock_call import LockCall
 from ._steps import Block, Steps
 from ._threads import call_back, cannot_wait, log
+from .owner import Owner
 
-if TYPE_CHECKING:
-    from .owner import Owner
-
-NEVER_ENTERED = "%s:%d: lock(%r) has locked nothing, because its block was never entered: use it in `%s`, or call owner.lock"
+NEVER_ENTERED = "%s:%d: lock(%r) has locked nothing, because its block was never entered: use it in `with` or `async with`, or call owner.lock"
 
 
 class TaskLock(Block):
@@ -29,9 +26,8 @@ class TaskLock(Block):
         self._next_owner = next_owner
         self._open: list[tuple[Place, HeldLock]] = []
         caller = sys._getframe(2)
-        statement = "async with" if self._runner.is_async else "with"
         # The values for NEVER_ENTERED, until a block is entered.
-        self._unentered: tuple[object, ...] = (caller.f_code.co_filename, caller.f_lineno, call.names, statement)
+        self._unentered: tuple[object, ...] = (caller.f_code.co_filename, caller.f_lineno, call.names)
 
     def __del__(self) -> None:
         if not self._unentered:

@@ -58,17 +58,8 @@ class Owner(Block):
 
     @call
     def lock(
-        self,
-        names,
-        mode="exclusive",
-        wait_ms=WAIT_FOREVER,
-        priority=0,
-        company=None,
-        branch=None,
-        reentrant=False,
-        *,
-        within=INHERITED,
-        guards_rows=True,
+        self, names, mode="exclusive", wait_ms=WAIT_FOREVER, priority=0, company=None, branch=None, reentrant=False,
+        *, within=INHERITED, guards_rows=True,
     ):
         """One lock or several, all or none. A repeated name counts once, and an empty list locks nothing. Refused `held` with
         `wait_ms=0`, `timeout` when the wait is over. With `company` and `branch`, it is a lock of that company or branch.

@@ -26,7 +26,7 @@ from ._mistakes import NotInTransaction
 from ._numbers import Numbers
 from ._sequence import Sequence
 from ._settler import DrawnNumber
-from ._sqlalchemy_transactions import follow_transactions, must_outlast_commit
+from ._sqlalchemy_transactions import check_locks, follow_transactions
 from .client import Client
 
 __all__ = ["draw", "draw_async", "draw_many", "draw_many_async"]
@@ -112,7 +112,7 @@ def _follow(connection: Any) -> OpenNumbers:
     def on_commit(connection: Any, *_: object) -> None:
         with _waits_of(connection):
             numbers.verify(lambda: connection.connection.rollback())
-            must_outlast_commit(connection, numbers.kept)
+            check_locks(connection, numbers.kept)
 
     def on_prepare(connection: Any, *_: object) -> None:
         """Another connection may commit a prepared transaction, so only the table knows its end."""
