@@ -3,10 +3,11 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Iterable
+from collections.abc import Callable, Iterable, Iterator
+from contextlib import contextmanager, suppress
 
 from ._dialects import MISTAKES
-from .errors import TrancaError
+from .errors import Refused, TrancaError
 
 
 def describe(name: str, detail: str = "") -> tuple[str, str]:
@@ -28,6 +29,27 @@ class TransactionEnded(TrancaError, ValueError):
 
     def __init__(self, what: str) -> None:
         super().__init__(*describe("transactionEnded", what))
+
+
+@contextmanager
+def rolling_back(roll_back: Callable[[], object]) -> Iterator[None]:
+    """For a check before a framework's COMMIT. A framework does not expect our error there, and may still commit later."""
+    try:
+        yield
+    except TrancaError:
+        with suppress(Exception):  # The first error says more.
+            roll_back()
+        raise
+
+
+def lock_in_transaction(name: str, cure: str) -> TrancaError:
+    code, message = describe("lockInTransaction", cure)
+    return TrancaError(code, f"lock {name!r}: {message}. If the lock guards no rows of this transaction, pass guards_rows=False")
+
+
+def lock_lost(name: str, reason: str) -> Refused:
+    code, message = describe("lockLost", name)
+    return Refused("transaction", code, {"name": name, "reason": reason}, f": {message}")
 
 
 def nested_transaction() -> TrancaError:

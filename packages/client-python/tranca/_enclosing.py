@@ -1,0 +1,116 @@
+"""Records inside which lock blocks and transactions the running code has begun.
+
+A new asyncio task inherits this record, and so does a new thread in some builds of Python. Such a worker may later run the jobs
+of other requests. So a block is a proof only at the place that has entered it. Anywhere else it is a hint, which grants nothing.
+"""
+
+from __future__ import annotations
+
+import os
+import sys
+import threading
+from collections.abc import Callable, Iterable
+from contextvars import ContextVar
+from typing import TYPE_CHECKING, NamedTuple
+
+from ._django_transactions import guard_commits, is_in_atomic
+from ._mistakes import lock_in_transaction, lock_lost
+
+if TYPE_CHECKING:
+    from ._lock import HeldLock
+
+DJANGO_CURE = "select_for_update. ATOMIC_REQUESTS puts each view inside a transaction, unless it has non_atomic_requests"
+
+
+class Place(NamedTuple):
+    """Where code runs."""
+
+    process: int
+    thread: object
+    task: object
+
+
+class _Thread(threading.local):
+    def __init__(self) -> None:
+        # The id of a thread would not do, because a later thread can get it again.
+        self.identity = object()
+
+
+_thread = _Thread()
+
+
+def here() -> Place:
+    asyncio = sys.modules.get("asyncio")
+    # Another thread may be in the middle of importing asyncio.
+    loop = asyncio._get_running_loop() if asyncio is not None and hasattr(asyncio, "current_task") else None
+    task = (asyncio.current_task(loop) or loop) if asyncio is not None and loop is not None else None
+    return Place(os.getpid(), _thread.identity, task)
+
+
+class KnownTransaction(NamedTuple):
+    """A transaction of the library or of an adapter. `cure` says how the program can lock in the database instead."""
+
+    cure: str
+    is_open: Callable[[], bool]
+    refuses_locks: Callable[[], bool] = lambda: True
+
+
+class Enclosing(NamedTuple):
+    """The innermost lock comes last."""
+
+    locks: list[HeldLock]
+    # The locks whose blocks the running thread and task has entered itself.
+    proven: list[HeldLock]
+    transactions: list[KnownTransaction]
+
+
+_entered: ContextVar[tuple[tuple[HeldLock | KnownTransaction, Place], ...]] = ContextVar("tranca_enclosing", default=())
+# True while `async with` awaits a call of `tranca.aio`. A lock of that call is a block, and no handle.
+is_entering: ContextVar[bool] = ContextVar("tranca_is_entering", default=False)
+
+
+def enter(entered: HeldLock | KnownTransaction) -> None:
+    """Records that the running code is inside this block or transaction, for as long as that is open."""
+    _entered.set((*_still_open(), (entered, here())))
+    if not isinstance(entered, KnownTransaction):
+        guard_commits(must_hold_locks)
+
+
+def enclosing(drops_inherited: bool = False) -> Enclosing:
+    """Returns the open blocks and transactions around the running code. With `drops_inherited`, and inside a block whose call
+    has `within=None`, those that were entered at another place are left out."""
+    found: list[tuple[HeldLock | KnownTransaction, Place]] = []
+    for entered, place in _still_open():
+        if not isinstance(entered, KnownTransaction) and entered._call.within is None:
+            found = [one for one in found if one[1] == place]
+        found.append((entered, place))
+    around, own = Enclosing([], [], []), here()
+    for entered, place in found:
+        # The child of a fork has none of its parent's locks.
+        if place.process != own.process or (drops_inherited and place != own):
+            continue
+        if isinstance(entered, KnownTransaction):
+            around.transactions.append(entered)
+        else:
+            around.locks.append(entered)
+            around.proven.extend([entered] if place == own else [])
+    return around
+
+
+def must_be_outside(around: Enclosing, name: str) -> None:
+    """Refuses a block that takes the lock `name` inside a known transaction, or inside one of Django."""
+    cures = [DJANGO_CURE] if is_in_atomic() else [one.cure for one in around.transactions if one.refuses_locks()]
+    if cures:
+        raise lock_in_transaction(name, cures[0])
+
+
+def must_hold_locks(earlier: Iterable[HeldLock] = ()) -> None:
+    """Raises `notHolder` if the block of an enclosing lock, or of an `earlier` one, still runs without its lock."""
+    for lock in [*earlier, *enclosing().locks]:
+        # In this order, a block that ends meanwhile fails nothing.
+        if not lock.is_held and lock._is_open:
+            raise lock_lost(lock.names[0], lock.loss_reason or "unknown")
+
+
+def _still_open() -> list[tuple[HeldLock | KnownTransaction, Place]]:
+    return [(one, place) for one, place in _entered.get() if (one.is_open() if isinstance(one, KnownTransaction) else one._is_open)]
