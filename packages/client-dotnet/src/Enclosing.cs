@@ -40,7 +40,10 @@ namespace Tranca
         /// <summary>Returns what encloses a lock call with these options.</summary>
         internal static Enclosing Of(LockOptions options)
         {
-            return options.Within == LockScope.None ? new Enclosing(Nothing.locks, Nothing.transactions, AmbientId()) : Current;
+            if (options.Within != LockScope.None) return Current;
+            // LockScope.None drops the locks, but only GuardsRows = false excuses a transaction.
+            if (options.GuardsRows) return new Enclosing(Nothing.locks, Current.transactions, Current.ignoredAmbient);
+            return new Enclosing(Nothing.locks, Nothing.transactions, AmbientId());
         }
 
         /// <summary>Puts the rest of the calling async method inside a lock.</summary>

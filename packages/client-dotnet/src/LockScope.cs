@@ -7,7 +7,7 @@ namespace Tranca
     public sealed class LockScope
     {
         /// <summary>
-        /// As <see cref="LockOptions.Within"/>, says that the call has nothing to do with the locks and the transaction inside which it
+        /// As <see cref="LockOptions.Within"/>, says that the call has nothing to do with the locks inside which it
         /// has begun, nor with the other locks of its owner. Pass it in a job that a lock's work starts, and does not wait for.
         /// </summary>
         public static LockScope None { get; } = Held.Nothing(null);

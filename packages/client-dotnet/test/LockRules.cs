@@ -142,13 +142,13 @@ internal static class LockRules
         Task<string> job = null;
         var innocent = await one.WithLockAsync("e", outer => numbers.TransactionAsync(async (transaction, _) =>
         {
-            Print("in a transaction", await TryAsync("f"),
+            Print("in a transaction", await TryAsync("f"), await TryAsync("f", LockScope.None),
                 await CodeAsync(ana.WithLockAsync(new LockOptions(), held => Task.CompletedTask, CancellationToken.None, "f")),
                 await CodeAsync(one.WithLockAsync(new[] { "e", "f" }, Nothing, within: outer)), await CodeAsync(empty()));
             job = hasEnded.Task.ContinueWith(task => TryAsync("f")).Unwrap();
             return string.Join(" ", await TryAsync("e", outer), await CodeAsync(one.WithLockAsync("f", Nothing, guardsRows: false)),
-                await CodeAsync(ana.LockAsync("handle")), await one.WithLockAsync("f", scope => TryAsync("g"), within: LockScope.None),
-                await CodeAsync(one.WithLockAsync("f", scope => empty(), within: LockScope.None)));
+                await CodeAsync(ana.LockAsync("handle")), await one.WithLockAsync("f", scope => TryAsync("g"), within: LockScope.None, guardsRows: false),
+                await CodeAsync(one.WithLockAsync("f", scope => empty(), within: LockScope.None, guardsRows: false)));
         }));
         hasEnded.SetResult(true);
         Print("innocent in a transaction", innocent, await job);
@@ -164,7 +164,7 @@ internal static class LockRules
         {
             calls[0] = TryAsync("t0");
             calls[1] = CodeAsync(one.WithLockAsync("t1", Nothing, guardsRows: false));
-            calls[2] = one.WithLockAsync("t2", held => TryAsync("t2 inner"), within: LockScope.None);
+            calls[2] = one.WithLockAsync("t2", held => TryAsync("t2 inner"), within: LockScope.None, guardsRows: false);
             using (new TransactionScope(TransactionScopeOption.Suppress)) calls[3] = TryAsync("t3");
             Task.WaitAll(calls.Take(4).ToArray<Task>());
             calls[5] = isDisposed.Task.ContinueWith(task => TryAsync("t5")).Unwrap();

@@ -152,7 +152,7 @@ for (const { name, missing, compile } of compilers) {
         'a lost lock: False notHolder notHolder notHolder',
         'shared calls of one owner: True True False False True',
         'the work throws: argument ok',
-        'in a transaction: lockInTransaction lockInTransaction lockInTransaction nestedTransaction',
+        'in a transaction: lockInTransaction lockInTransaction lockInTransaction lockInTransaction nestedTransaction',
         'innocent in a transaction: ok ok ok ok ok ok',
         'in a TransactionScope: lockInTransaction ok ok ok lockInTransaction ok',
         'lost before the COMMIT: notHolder notHolder 0',

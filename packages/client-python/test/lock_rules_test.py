@@ -216,6 +216,8 @@ class Transactions(Case):
             for block in (lambda: connector.lock(["outer", "a"]), lambda: ana.lock("a")):
                 self.assertEqual((refusal_of(block).code, self.holders(connector, "a")), ("lockInTransaction", []))
             self.assertEqual(inheriting(self.workers, refusal_of, lambda: connector.lock("a")).result().code, "lockInTransaction")
+            detached = inheriting(self.workers, refusal_of, lambda: connector.lock("a", within=None))
+            self.assertEqual(detached.result().code, "lockInTransaction")
 
     def test_the_innocent_locks_inside_a_transaction_are_granted(self):
         connector, ana = self.connector, self.connector.owner("ana")
@@ -223,7 +225,7 @@ class Transactions(Case):
         connector.request("sequence.configure", name="ft", chained=True)
 
         def job():
-            with connector.lock("job", within=None), connector.lock("part of the job"):
+            with connector.lock("job", within=None, guards_rows=False), connector.lock("part of the job"):
                 pass
 
         with connector.lock("outer"), self.numbers.transaction():

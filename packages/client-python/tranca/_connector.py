@@ -81,7 +81,7 @@ class BaseConnector(Block):
 
         The block excludes every other thread and task, also in this process. A nested block on the same thread and task gets
         its names again. Another thread or task gets them only if it passes the lock as `within`. `within=None` says that the
-        call has nothing to do with the locks and the transaction inside which its thread or task was started.
+        call has nothing to do with the locks inside which its thread or task was started.
 
         Inside a transaction the block raises `lockInTransaction`, because it would end before the COMMIT. Pass
         `guards_rows=False` if it guards something else, such as a file.

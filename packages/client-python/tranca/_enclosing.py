@@ -97,9 +97,9 @@ def enclosing(drops_inherited: bool = False) -> Enclosing:
     return around
 
 
-def must_be_outside(around: Enclosing, name: str) -> None:
+def must_be_outside(name: str) -> None:
     """Refuses a block that takes the lock `name` inside a known transaction, or inside one of Django."""
-    cures = [DJANGO_CURE] if is_in_atomic() else [one.cure for one in around.transactions if one.refuses_locks()]
+    cures = [DJANGO_CURE] if is_in_atomic() else [one.cure for one in enclosing().transactions if one.refuses_locks()]
     if cures:
         raise lock_in_transaction(name, cures[0])
 

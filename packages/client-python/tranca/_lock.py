@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from ._enclosing import enclosing, enter, must_be_outside
+from ._enclosing import enter, must_be_outside
 from ._held import LockGrant, Losable
 from ._steps import Block, Future, Steps, call
 from .errors import Refused
@@ -117,7 +117,7 @@ class Lock(HeldLock, Block):
             self._own._holding.is_handle = False
             try:
                 if self._call.guards_rows:
-                    must_be_outside(enclosing(self._call.within is None), self._own.names[0])
+                    must_be_outside(self._own.names[0])
             except Exception:
                 yield from self._end_block(True)
                 raise

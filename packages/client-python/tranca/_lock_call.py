@@ -63,7 +63,7 @@ class LockCall:
                 # Another thread may have released an enclosing lock meanwhile, and with it a grant that this one was to use.
                 if all(outer._is_open for outer in lock._outer):
                     if self.is_block and self.guards_rows and fresh:
-                        must_be_outside(around, fresh[0])
+                        must_be_outside(fresh[0])
                     if self.names:
                         yield from self._ask(lock, around, fresh)
                     return lock

@@ -142,7 +142,7 @@ export class Lock extends Held {
       const lender = proven.findLast((lock) => lock.#grant.names.includes(name))
       if (lender === undefined) return true
       if (mode !== 'shared' && (lender.#downgrading !== undefined || !lender.#exclusive.includes(name))) {
-        const hint = ': the enclosing lock has this name in shared mode'
+        const hint = ': the enclosing lock has this name in shared mode: take that lock in exclusive mode'
         throw new RefusedError('lock.acquire', 'upgrade', { name, holders: [] }, hint)
       }
       borrowed.add(lender)
@@ -266,7 +266,7 @@ export interface LockOptions extends CallOptions, NameScope {
    * The enclosing lock, for a call inside its work. The call gets the names of that lock again without waiting, and a
    * deadlock through them is found at once. Parallel calls that pass the same lock do not exclude each other on its names.
    *
-   * `null` says that the call has nothing to do with the locks and the transaction inside which it has begun, nor with the
+   * `null` says that the call has nothing to do with the locks inside which it has begun, nor with the
    * other locks of its owner. Pass it in a job that a lock's work starts, and does not wait for.
    */
   readonly within?: TaskLock | null | undefined

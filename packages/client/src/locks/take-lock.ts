@@ -40,8 +40,10 @@ export async function runBlock<T>(
   return whileHeld(lock, () => runInside({ locks: [...locks, lock], transaction }, () => work(lock)))
 }
 
-function contextOf({ within }: LockOptions): ReturnType<typeof enclosing> {
-  return within === null ? nothingEnclosing : enclosing()
+/** Returns what encloses a call. `within: null` drops the locks, but only `guardsRows: false` excuses a transaction. */
+function contextOf({ within, guardsRows }: BlockOptions): ReturnType<typeof enclosing> {
+  if (within !== null) return enclosing()
+  return guardsRows === false ? nothingEnclosing : { ...enclosing(), locks: [] }
 }
 
 async function take(

@@ -115,6 +115,10 @@ for (const [engine, server] of [
       inside(() => ana.withLock('order', () => t.fail('it runs'))),
       refusal,
     )
+    await t.rejects(
+      inside(() => ana.withLock('order', () => t.fail('it runs'), { within: null })),
+      refusal,
+    )
     t.equal(await inside(() => ana.withLock('file', () => 'ran', { guardsRows: false })), 'ran')
     t.equal(
       await ana.withLock('order', (within) => inside(() => ana.withLock('order', () => 'ran', { within }))),

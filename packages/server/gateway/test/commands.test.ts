@@ -195,6 +195,8 @@ await t.test('a lock request without an owner is a holder of its own', async (t)
   const { token } = (await erp.ask('POST', '/v1/locks', { names }, firstKey)).body
   const repeated = await erp.ask('POST', '/v1/locks', { names }, firstKey)
   t.strictSame([repeated.body, repeated.headers.get('tranca-replayed')], [{ token, counts: [1] }, 'true'])
+  for (const _ of [1, 2])
+    t.match((await erp.ask('PUT', '/v1/owners', { alive: ['maria'] })).body, { released: 0 })
   t.match(await erp.ask('POST', '/v1/locks', { names }), { status: 423, body: { type: 'held' } })
   t.match(await erp.ask('POST', '/v1/ops/lock.acquire', { locks: [{ name: 'A' }] }), { status: 423 })
   t.match(await erp.ask('POST', '/v1/locks/release', { names }), {

@@ -94,32 +94,41 @@ async function callsBeside(size: number): Promise<Map<string, number>> {
 
 const [few, many] = [await callsBeside(SIZES[0]!), await callsBeside(SIZES[1]!)]
 
-/** The calls for queueing `size` requests for one name, each inside a lock that somebody waits for. */
-function callsOfQueue(size: number, field: 'proofs' | 'hints', isOneOuter: boolean): Promise<number> {
+/** The calls for queueing `size` requests with a common name, each inside a lock that somebody waits for. */
+function callsOfQueue(size: number, field: string, isOneOuter: boolean, isList: boolean): Promise<number> {
   const world = new World()
   const [erp, other] = [tenant(world, 'erp'), tenant(world, 'erp')]
-  const request = { op: 'lock.acquire', owner: 'u', waitMs: -1, priority: 0, call: 'block', hints: [] }
-  const ask = (send: typeof erp, name: string, more = {}) =>
-    send({ ...request, locks: [{ name, mode: 'exclusive' }], ...more })
+  const request = { op: 'lock.acquire', waitMs: -1, priority: 0, call: 'block' }
+  let tasks = 0
+  const ask = (send: typeof erp, names: string[], more = {}) =>
+    send({
+      ...request,
+      owner: `task ${++tasks}`,
+      locks: names.map((name) => ({ name, mode: 'exclusive' })),
+      ...more,
+    })
   const tokens = Array.from({ length: isOneOuter ? 1 : size }, (_, at) => {
-    const { token } = granted(ask(erp, `order/${at}`))
-    ask(other, `order/${at}`)
+    const { token } = granted(ask(erp, [`order/${at}`]))
+    ask(other, [`order/${at}`])
     return token
   })
   return callsOf(() => {
-    for (let at = 0; at < size; at++) ask(erp, 'stock', { [field]: [tokens[at % tokens.length]] })
+    for (let at = 0; at < size; at++)
+      ask(erp, isList ? ['stock', `item/${at}`] : ['stock'], { [field]: [tokens[at % tokens.length]] })
   })
 }
 
 const queues: [string, number, number][] = []
-for (const field of ['proofs', 'hints'] as const) {
-  for (const isOneOuter of [true, false]) {
-    const name = `${field}, ${isOneOuter ? 'one outer lock' : 'an outer lock each'}`
-    queues.push([
-      name,
-      await callsOfQueue(SIZES[0]!, field, isOneOuter),
-      await callsOfQueue(SIZES[1]!, field, isOneOuter),
-    ])
+for (const field of ['proofs', 'hints']) {
+  for (const [isOneOuter, isList] of [
+    [true, false],
+    [false, false],
+    [true, true],
+    [false, true],
+  ] as const) {
+    const name = `${field}, ${isOneOuter ? 'one outer lock' : 'an outer lock each'}${isList ? ', lists' : ''}`
+    const callsAt = (size: number) => callsOfQueue(size, field, isOneOuter, isList)
+    queues.push([name, await callsAt(SIZES[0]!), await callsAt(SIZES[1]!)])
   }
 }
 await inspector.post('Profiler.stopPreciseCoverage')

@@ -2,7 +2,7 @@ import { connect, type Grant, type Owner, openAdmin, RefusedError } from '@tranc
 import type { Ledger } from '@tranca/ledger'
 import type { ResultOf } from '@tranca/protocol'
 import type { Cluster } from './cluster/cluster.ts'
-import { clientOptions } from './workload/client-options.ts'
+import { atAnyLevel, clientOptions } from './workload/client-options.ts'
 import { namespace } from './workload/namespace.ts'
 import { product } from './workload/vendor.ts'
 import type { Host } from './world/host.ts'
@@ -17,7 +17,7 @@ export async function lastWord(world: World, cluster: Cluster): Promise<void> {
     ...clientOptions(world, host),
   })
   const owner = session.owner('auditor')
-  const held = await owner.lock('last', { waitMs: 1_000 })
+  const held = await owner.lock('last', { waitMs: 1_000, ...atAnyLevel })
   await owner.reserveCode('last')
   // Units of clients that died come back with the end of their sessions.
   const license = await licenseOf(owner, host)

@@ -3,7 +3,7 @@ import type { Random } from '@tranca/tool'
 import type { Panel } from './check/panel.ts'
 import type { Cluster } from './cluster/cluster.ts'
 import type { Member } from './cluster/member.ts'
-import { clientOptions } from './workload/client-options.ts'
+import { atAnyLevel, clientOptions } from './workload/client-options.ts'
 import { namespace } from './workload/namespace.ts'
 import type { World } from './world/world.ts'
 
@@ -106,7 +106,8 @@ export class TwoHistories {
       ...this.#clientOptions(),
     })
     const owner = session.owner('historian')
-    for (let i = 0; i < count; i++) await (await owner.lock(`page-${i}`, { waitMs: 1_000 })).release()
+    for (let i = 0; i < count; i++)
+      await (await owner.lock(`page-${i}`, { waitMs: 1_000, ...atAnyLevel })).release()
     await session.close()
   }
 

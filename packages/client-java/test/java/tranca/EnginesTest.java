@@ -313,7 +313,7 @@ public final class EnginesTest {
     CountDownLatch ended = new CountDownLatch(1);
     Future<String> job = numbers.transaction((connection, draw) -> {
       WithLockTest.inChildThread(() -> fails("lockInTransaction", () -> lock("a"))).get();
-      WithLockTest.inChildThread(() -> tranca.owner("job").withinNothing().withLock(LockRequest.of("a"), lock -> lock("b"))).get();
+      WithLockTest.inChildThread(() -> tranca.owner("job").withinNothing().withLock(LockRequest.of("a").guardsRows(false), lock -> lock("b"))).get();
       return WithLockTest.inChildThread(() -> ended.await(1, TimeUnit.HOURS) ? lock("a") : "late");
     });
     ended.countDown();

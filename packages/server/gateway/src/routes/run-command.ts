@@ -31,7 +31,7 @@ type Values = Readonly<Record<string, unknown>>
 type Command = RequestOf<'lock.acquire'>
 
 /** The default owner of a command that has no `Tranca-Owner` header. */
-const OWNER = 'main'
+export const OWNER = 'main'
 const NAMESPACE = 'production'
 /**
  * The lifetime of a session that is opened for a single command without a lease, such as an administrator's command.

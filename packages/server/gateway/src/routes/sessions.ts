@@ -7,7 +7,7 @@ import type { Emergency } from '../emergency/emergency.ts'
 import { limits } from '../limits.ts'
 import { toJson, withoutNulls } from './fields.ts'
 import type { Router } from './router.ts'
-import { beginSession, setSessionHeaders, withoutCluster } from './run-command.ts'
+import { beginSession, OWNER, setSessionHeaders, withoutCluster } from './run-command.ts'
 import {
   holdMsOf,
   mustHaveSession,
@@ -67,7 +67,8 @@ export function addSessionRoutes(router: Router, callers: Callers, emergency: Em
     const { alive } = await exchange.json()
     if (!Array.isArray(alive)) throw badField('alive', alive, expect('arrayOfOwners'))
     const { signal } = exchange
-    const keep = { op: 'owner.keep', owners: alive } as const
+    // The requests without an owner belong to no user who could sign out, so their locks stay.
+    const keep = { op: 'owner.keep', owners: [...alive, OWNER] } as const
     const local = await emergency?.answer({ caller, session, request: newKey(), command: keep })
     if (local !== undefined && 'own' in local) {
       withoutCluster(exchange)

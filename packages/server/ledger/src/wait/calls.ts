@@ -20,6 +20,11 @@ export class Calls {
     return this.#holds.get(token)?.get(lock)
   }
 
+  /** Returns the locks that the call with this token holds. Undefined for any other token, such as that of a re-entrant lock. */
+  locksOf(token: number): IteratorObject<Resource> | undefined {
+    return this.#holds.get(token)?.keys()
+  }
+
   addHold(hold: ResourceHold): void {
     let holds = this.#holds.get(hold.token)
     if (holds === undefined) {
@@ -53,10 +58,7 @@ export class Calls {
    */
   namesWantedLock({ proofs, hints = NONE }: Waiter): boolean {
     const isWanted = (token: number) =>
-      this.#holds
-        .get(token)
-        ?.keys()
-        .some(({ firstClaim }) => firstClaim !== undefined) ?? true
+      this.locksOf(token)?.some(({ firstClaim }) => firstClaim !== undefined) ?? true
     return proofs.some(isWanted) || hints.some(isWanted)
   }
 

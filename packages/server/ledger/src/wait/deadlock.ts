@@ -2,9 +2,12 @@ import { type Claim, type Owner, ResourceHold, type Waiter, waitersOf } from '..
 import { nameOf } from '../names.ts'
 import type { Calls } from './calls.ts'
 import { type Cycle, type CycleMember, cycleOf } from './cycle.ts'
+import { mayWaitForItself } from './dependents.ts'
 import { type KeepRule, knownKeeps } from './keeps.ts'
 import { KnotSearch } from './knot.ts'
 import type { AheadRule } from './shortcuts.ts'
+
+const SHORT_SEARCH_STEPS = 16
 
 const wholeQueue: AheadRule = (claim) => claim.ahead()
 
@@ -32,6 +35,8 @@ export class DeadlockSearch {
   readonly #followed = new Set<ResourceHold>()
   #searchId = 0
   #steps = 0
+  /** The limit of the current search. */
+  #stepsAllowed = 0
   #keeps = knownKeeps
   #ahead = wholeQueue
   /**
@@ -48,7 +53,7 @@ export class DeadlockSearch {
 
   /** True if the last search has stopped at its limit of steps, and so may have missed a cycle. */
   get isExhausted(): boolean {
-    return this.#steps > this.#stepsMax
+    return this.#steps > this.#stepsAllowed
   }
 
   /**
@@ -76,8 +81,15 @@ export class DeadlockSearch {
    * Finds a deadlock cycle through the waiting request `from`, or through any waiting request of the owner that is no call
    * if `from` is undefined.
    */
-  find(owner: Owner, from: Waiter | undefined, keeps: KeepRule, ahead = wholeQueue): Cycle | undefined {
+  find(
+    owner: Owner,
+    from: Waiter | undefined,
+    keeps: KeepRule,
+    ahead = wholeQueue,
+    stepsMax = this.#stepsMax,
+  ): Cycle | undefined {
     this.#steps = 0
+    this.#stepsAllowed = stepsMax
     this.#ahead = ahead
     this.#keeps = keeps
     const starts = from === undefined ? waitersOf(owner).filter(({ call }) => call === undefined) : [from]
@@ -97,6 +109,18 @@ export class DeadlockSearch {
       }
     }
     return hasChoice ? this.#knots.find(owner, starts, keeps) : undefined
+  }
+
+  /**
+   * Like `find`, for a call. If a short search gives no result, the full one runs only if something waits for that call.
+   * Otherwise each request would walk a long queue of lists, which no shortcut skips.
+   */
+  findForCall(call: Waiter, keeps: KeepRule, ahead: AheadRule): Cycle | undefined {
+    const cycle = this.find(call.owner, call, keeps, ahead, Math.min(SHORT_SEARCH_STEPS, this.#stepsMax))
+    if (cycle !== undefined || !this.isExhausted) return cycle
+    if (mayWaitForItself(call, this.#calls, this.#stepsMax)) return this.find(call.owner, call, keeps, ahead)
+    this.#steps = 0
+    return undefined
   }
 
   #round(owner: Owner, starts: readonly Waiter[]): Round {
@@ -135,7 +159,7 @@ export class DeadlockSearch {
 
   #countStepAndCheckLimit(): boolean {
     this.#steps += this.#weight
-    return this.#steps > this.#stepsMax
+    return this.#steps > this.#stepsAllowed
   }
 
   #addKeepersOf(hold: ResourceHold, from: Claim): void {

@@ -29,7 +29,9 @@ export class Resolver {
 
   /** Finds a cycle through a request, and skips the places in a queue that lead to no further holder. */
   findQuickly(waiter: Waiter, keeps: KeepRule): Cycle | undefined {
-    return this.search.find(waiter.owner, waiter, keeps, this.shortcuts.backTo(waiter))
+    const ahead = this.shortcuts.backTo(waiter)
+    if (waiter.call !== undefined) return this.search.findForCall(waiter, keeps, ahead)
+    return this.search.find(waiter.owner, waiter, keeps, ahead)
   }
 
   /** Ends the cycles through the given waiting request, or through any request of the owner if none is given. */

@@ -6,7 +6,7 @@ import type { Cluster } from '../cluster/cluster.ts'
 import { lastingComplaints } from '../cluster/health.ts'
 import type { Member } from '../cluster/member.ts'
 import { type Files, filesOf, rebuild } from '../cluster/rebuild.ts'
-import { clientOptions } from '../workload/client-options.ts'
+import { atAnyLevel, clientOptions } from '../workload/client-options.ts'
 import { namespace } from '../workload/namespace.ts'
 import { gapless } from '../workload/numbering.ts'
 import { finish, pass, reach } from '../world/reach.ts'
@@ -170,7 +170,7 @@ class Restores {
     const work = async () => {
       const options = clientOptions(this.#world, this.#world.addHost('erp'))
       const session = await connect({ addresses: this.#cluster.clientAddresses, namespace, ...options })
-      const lock = await session.owner('erp').lock('document', { waitMs: 1_000 })
+      const lock = await session.owner('erp').lock('document', { waitMs: 1_000, ...atAnyLevel })
       const number = await this.#reserve(session)
       await number.confirm()
       const issued = { token: lock.token, session: session.id, reservation: number.id }

@@ -5,7 +5,7 @@ import type { Cluster } from '../cluster/cluster.ts'
 import { lastingComplaints } from '../cluster/health.ts'
 import type { Member } from '../cluster/member.ts'
 import { filesOf, rebuild } from '../cluster/rebuild.ts'
-import { clientOptions } from '../workload/client-options.ts'
+import { atAnyLevel, clientOptions } from '../workload/client-options.ts'
 import { namespace } from '../workload/namespace.ts'
 import { gapless } from '../workload/numbering.ts'
 import { finish, pass, reach } from '../world/reach.ts'
@@ -220,7 +220,7 @@ class SetBacks {
     const stranger = this.#server()
     do {
       const step = stranger.work(async (session) =>
-        (await session.owner('erp').lock('other', { waitMs: 0 })).release(),
+        (await session.owner('erp').lock('other', { waitMs: 0, ...atAnyLevel })).release(),
       )
       await finish(this.#world, 'the work of a new client', step)
     } while ((this.#cluster.leader?.replica?.applied ?? 0) <= index)
@@ -241,7 +241,7 @@ class SetBacks {
   /** The administrator corrects the numbers when the cluster asks for it, and only then. */
   async #document(session: Session): Promise<Issued> {
     const owner = session.owner('erp')
-    const lock = await owner.lock(`document-${++this.#documents}`, { waitMs: 0 })
+    const lock = await owner.lock(`document-${++this.#documents}`, { waitMs: 0, ...atAnyLevel })
     const sequence = owner.sequence('set-back', { spec: gapless })
     const number = await sequence.reserve().catch(async (error: unknown) => {
       if (!(error instanceof RefusedError) || error.code !== 'sequenceHeld') throw error

@@ -18,3 +18,6 @@ export function clientOptions(
     random: clientRandom(random.fork()),
   }
 }
+
+/** The options of a lock that is also granted while some members run the last release. */
+export const atAnyLevel = { reentrant: true, within: null } as const

@@ -1,4 +1,5 @@
 import type { Action, ActionContext } from './action.ts'
+import { atAnyLevel } from './client-options.ts'
 
 const names = ['SA1', 'SB1', 'SC5'] as const
 
@@ -68,8 +69,8 @@ export const manyLocks: Action = {
 export const reenter: Action = {
   name: 'lock twice',
   async perform(context) {
-    const first = await context.owner.lock('SD1', { waitMs: waitMs(context), reentrant: true })
-    const second = await context.owner.lock('SD1', { waitMs: 0, reentrant: true })
+    const first = await context.owner.lock('SD1', { waitMs: waitMs(context), ...atAnyLevel })
+    const second = await context.owner.lock('SD1', { waitMs: 0, ...atAnyLevel })
     await context.pause(context.random.exponential(20))
     await second.release()
     await first.release()

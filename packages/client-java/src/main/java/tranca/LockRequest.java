@@ -82,7 +82,7 @@ public final class LockRequest {
   }
 
   /**
-   * Says that the call has nothing to do with the locks and the transaction inside which its thread was started, nor with the other
+   * Says that the call has nothing to do with the locks inside which its thread was started, nor with the other
    * locks of its owner. Use it in a job that a lock's work starts, and does not wait for.
    */
   public LockRequest withinNothing() {

@@ -49,7 +49,7 @@ final class Locker {
     try {
       List<String> fresh = new ArrayList<>(request.names);
       if (!proven.isEmpty()) fresh.removeIf(name -> borrow(name, request, proven, borrowed));
-      boolean mayGuardRows = isBlock && request.guardsRows && !request.isDetached && !fresh.isEmpty();
+      boolean mayGuardRows = isBlock && request.guardsRows && !fresh.isEmpty();
       if (mayGuardRows && (Enclosing.isInTransaction() || Spring.isInTransaction())) throw Mistake.of("lockInTransaction", CURES);
       Holding holding = new Holding(fresh.isEmpty() ? null : caller.live(patience), "lock", owner, fresh);
       holding.isOfCall = holder != Holder.OWNER;
