@@ -137,7 +137,9 @@ function leading(act: (socket: net.Socket, request: { op: OperationName; id: num
         if (op === 'hello') {
           const { welcome } = exampleOf('hello') as { welcome: object }
           const leader = { node: 2, address: `127.0.0.1:${socket.localPort}`, name: 'n2' }
-          encodeOk(writer, 'hello', id, { welcome: { ...welcome, role: 'leader', leader } } as never)
+          encodeOk(writer, 'hello', id, {
+            welcome: { ...welcome, features: ['calls'], role: 'leader', leader },
+          } as never)
         } else if (op === 'session.open') encodeOk(writer, op, id, exampleOf(op) as never)
         if (writer.size > 0) socket.write(Buffer.from(writer.take()))
         else act(socket, { op, id })

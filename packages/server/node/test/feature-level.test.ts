@@ -72,7 +72,12 @@ t.test('a rolling upgrade serves all the while, and a downgrade is refused befor
   const cluster = await TestCluster.start(t, 3, {}, { featureLevel: before })
   const session = await cluster.session()
   const ana = session.owner('ana')
-  const lock = await ana.lock('SA1')
+  await t.rejects(ana.lock('SA1'), {
+    code: 'levelTooLow',
+    message: /upgrade all members before the libraries/,
+  })
+  const atAnyLevel = { reentrant: true, within: null }
+  const lock = await ana.lock('SA1', atAnyLevel)
   t.match(await lock.downgrade().catch((error) => error), {
     code: 'levelTooLow',
     detail: { needs, level: before },
@@ -87,7 +92,7 @@ t.test('a rolling upgrade serves all the while, and a downgrade is refused befor
     )
     await cluster.stopNode(id)
     await cluster.startNode(id)
-    await ana.withLock(`during ${id}`, () => undefined)
+    await ana.withLock(`during ${id}`, () => undefined, atAnyLevel)
   }
   await until('all members can do it', () =>
     lock.downgrade().then(
@@ -152,7 +157,7 @@ t.test('a leader does nothing by itself that a member of the version before cann
 t.test('a directory of a newer version is refused as it is, and stays free for others', async (t) => {
   const cluster = await TestCluster.start(t, 1, { checkpoint: { entries: 100 } })
   const ana = (await cluster.session()).owner('ana')
-  const lock = await ana.lock('A')
+  const lock = await ana.lock('A', { reentrant: true, within: null })
   await until('the level is raised', () =>
     lock.downgrade().then(
       () => true,

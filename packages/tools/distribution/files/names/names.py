@@ -9,7 +9,7 @@ from typing import Any
 from unittest.mock import MagicMock
 
 # The adapters import these, but take no public name from them.
-FRAMEWORKS = ("django", "django.db", "greenlet", "sqlalchemy", "sqlalchemy.engine", "sqlalchemy.util")
+FRAMEWORKS = ("django", "django.db", "greenlet", "sqlalchemy", "sqlalchemy.engine", "sqlalchemy.orm", "sqlalchemy.util")
 
 
 def print_call(path: str, value: Any) -> None:
