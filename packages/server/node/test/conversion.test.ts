@@ -97,7 +97,8 @@ await t.test('the preview follows the members, and the live ledger takes over at
 
 // The data may take 40% of the heap, so a member has room for two ledgers, and not for three.
 await t.test('a conversion never holds two whole ledgers', async (t) => {
-  setFlagsFromString('--expose-gc')
+  // While V8 optimizes a function on another thread, it keeps the ledger that this function has last seen.
+  for (const flag of ['--expose-gc', '--no-turbofan', '--no-maglev']) setFlagsFromString(flag)
   const collect = runInNewContext('gc') as () => void
   const usedBytes = () => {
     collect()
