@@ -1,4 +1,4 @@
-"""Customer invoices of one day are posted side by side: see `turns`."""
+"""With the setting `side_by_side`, customer invoices of one day are posted side by side: see `turns`."""
 
 # Tryton's pool gives these classes their bases at run time.
 # mypy: disable-error-code="misc,attr-defined,call-arg"
@@ -51,7 +51,7 @@ class Invoice(metaclass=PoolMeta):
         return _in_turn(super().post)(invoices)
 
     def get_next_number(self, pattern: Any = None) -> Any:
-        if self.type != "out" or not config.getboolean("tranca", "side_by_side", default=True):
+        if self.type != "out" or not config.getboolean("tranca", "side_by_side", default=False):
             return super().get_next_number(pattern=pattern)
         # Two transactions with several numbers each could wait for each other.
         with using(sequence.document, sequence.Document(self.invoice_date, may_share=_posted.get() == [self])):

@@ -92,6 +92,7 @@ class Posting:
 
 class SideBySide(unittest.TestCase):
     def setUp(self) -> None:
+        config.set("tranca", "side_by_side", "True")
         self.stops: dict[int, Callable[[Any], None]] = {}
         self.users = self.enterContext(ThreadPoolExecutor(8))
         post = Invoice._post
@@ -228,9 +229,8 @@ class SideBySide(unittest.TestCase):
         self.assertEqual(self.post(self.draft()), self.last + 3)
         self.gaps_before += 1
 
-    def test_the_setting_keeps_trytons_lock(self) -> None:
-        config.set("tranca", "side_by_side", "False")
-        self.addCleanup(config.remove_option, "tranca", "side_by_side")
+    def test_the_default_keeps_trytons_lock(self) -> None:
+        config.remove_option("tranca", "side_by_side")
         self.post(self.draft())
         first = self.begin().numbered()
         self.assertRaisesRegex(backend.DatabaseOperationalError, "could not obtain lock", self.post, self.draft())

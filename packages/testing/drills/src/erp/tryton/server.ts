@@ -43,6 +43,7 @@ export class TrytonServer extends ErpServer {
       PGSSLMODE: 'disable',
       TRYTOND_WEB__LISTEN: new URL(this.url).host,
       TRYTOND_TRANCA__IDLE_TIMEOUT: String(IDLE_TIMEOUT_S),
+      TRYTOND_TRANCA__SIDE_BY_SIDE: 'True',
       ...launch.env,
     }
     await this.launch(this.#installation.command(python, [script, '-v', '-d', database]), env, signal)
