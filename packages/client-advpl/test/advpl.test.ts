@@ -68,7 +68,7 @@ t.test('the library does its work once each, though answers are lost', async (t)
   })
 
   t.test('numbers', async (t) => {
-    t.equal(await joao.run('U_TrGetSXENum', 'SC5', 'C5_NUM', '000041'), '000042', 'after those of the table')
+    t.equal(await joao.run('U_TrGetSXENum', 'SC5', 'C5_NUM', null, null, '000041'), '000042', 'after those of the table')
     t.equal(await ana.run('U_TrGetSXENum', 'SC5', 'C5_NUM'), '000043')
     t.equal(await joao.run('U_TrGetSXENum', 'SC5', 'C5_NUM'), '000044')
     t.equal(await joao.run('U_TrSX8Len'), 2)

@@ -69,9 +69,23 @@ await t.test('those who share a table share its counter', async (t) => {
     ['SB1', 'B1_COD', '000501 000502 000503 000504'],
   ] as const) {
     const numbers: Value[] = []
-    for (const thread of threads) numbers.push(await issue(thread, alias, field, '000500'))
+    for (const thread of threads) numbers.push(await issue(thread, alias, field, null, null, '000500'))
     t.equal(numbers.join(' '), expected, alias)
   }
+})
+
+await t.test('a third argument that can be a key or a number is refused', async (t) => {
+  const thread = (await erp(t)).at('0101')
+  for (const call of ['U_TrGetSXENum', 'U_TrChain', 'U_TrDraw']) {
+    for (const third of ['001', '000500', 'SERIE1']) {
+      t.equal(await thread.run(call, 'SF2', 'F2_DOC', third), '')
+      t.match(await thread.run('U_TrError'), `${third}, pode ser uma chave ou o ultimo numero`, call)
+    }
+  }
+  t.equal(await issue(thread, 'SF2', 'F2_DOC', '001', 1), '000001')
+  t.equal(await issue(thread, 'SF2', 'F2_DOC', '002', 1, '000040'), '000041', 'each series has its counter')
+  t.equal(await issue(thread, 'SF2', 'F2_DOC', '   '), '000001', 'a blank key is no key')
+  t.equal(await issue(thread, 'SF2', 'F2_DOC', ''), '000002')
 })
 
 await t.test('the counters of library 0.1.0 go on', async (t) => {
@@ -79,7 +93,7 @@ await t.test('the counters of library 0.1.0 go on', async (t) => {
   await issuedBefore('SC5.C5_NUM', '01', '0101', '000040')
   await issuedBefore('SC5.C5_NUM', '01', '0102', '000900')
   t.equal(await issue(at('0101'), 'SC5', 'C5_NUM'), '000042', 'its decimal definition stays')
-  t.equal(await issue(at('0101'), 'SC5', 'C5_NUM', '7'), '000043', 'cLast counts only for a new counter')
+  t.equal(await issue(at('0101'), 'SC5', 'C5_NUM', null, null, '7'), '000043', 'cLast counts only for a new counter')
   t.equal(await issue(at('0101'), 'SC5', 'C5_NUM', 'C5_NUM01'), '000902', 'it had ignored the key')
   for (const name of ['SA1.A1_COD', 'SA2.A2_COD', 'SB1.B1_COD']) {
     await issuedBefore(name, '01', '0101', '000500')
@@ -87,7 +101,7 @@ await t.test('the counters of library 0.1.0 go on', async (t) => {
     await issuedBefore(name, '01', '0201', '000800')
     await issuedBefore(name, '02', '0101', '000900')
   }
-  t.equal(await issue(at('0101'), 'SA1', 'A1_COD', '000500'), '000802', 'after the largest of all branches')
+  t.equal(await issue(at('0101'), 'SA1', 'A1_COD', null, null, '000500'), '000802', 'after the largest of all branches')
   t.equal(await issue(at('0102'), 'SA1', 'A1_COD'), '000803')
   t.equal(await issue(at('0101'), 'SA2', 'A2_COD'), '000702', 'of the branches that share the table')
   t.equal(await issue(at('0101', '02'), 'SB1', 'B1_COD'), '000902', 'of both companies')
@@ -115,9 +129,9 @@ await t.test("letters, padded values, and the ERP's arguments", async (t) => {
   const { at, session } = await erp(t)
   const thread = at('0101')
   for (const [given, expected] of [
-    [['SC1', 'C1_NUM', '999999'], '99999A'],
-    [['SC2', 'C2_NUM', 'A00012'], 'A00013'],
-    [['SC3', 'C3_NUM', '0012  '], '000013'],
+    [['SC1', 'C1_NUM', null, null, '999999'], '99999A'],
+    [['SC2', 'C2_NUM', null, null, 'A00012'], 'A00013'],
+    [['SC3', 'C3_NUM', null, null, '0012  '], '000013'],
     [['SE1', 'E1_IDCNAB', 'E1_IDCNAB01'], '000001'],
     [['SF2', 'F2_DOC'], '000001'],
     [['SF2', 'F2_DOC', '0101A'], '000001'],
