@@ -16,6 +16,8 @@ const unused = [
   'autocommitOn',
   'mark',
   'verify',
+  'warnings',
+  'rollbackToMark',
   'useAndPlace',
   'keepsRow',
   'epoch',

@@ -216,6 +216,13 @@ namespace Tranca
             {
                 // Nothing says that it has committed.
             }
+            return await DepartAsync().ConfigureAwait(false);
+        }
+
+        /// <summary>Has the cluster keep the number in doubt, whatever the table says. Returns a sentence about the number.</summary>
+        internal async Task<string> DepartAsync()
+        {
+            isLost = true;
             try
             {
                 await Reservation.DepartAsync("transactionLost").ConfigureAwait(false);

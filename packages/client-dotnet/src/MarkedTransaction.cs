@@ -11,6 +11,9 @@ namespace Tranca
     /// </summary>
     internal sealed class MarkedTransaction
     {
+        /// <summary>The code of the warning <c>ER_WARNING_NOT_COMPLETE_ROLLBACK</c> of MariaDB and MySQL.</summary>
+        private const int IncompleteRollback = 1196;
+
         private readonly Dialect dialect;
         private readonly DbConnection connection;
         private bool hadAutocommit;
@@ -48,6 +51,27 @@ namespace Tranca
             if (dialect.Verify != "" && await Sql.TryAsync(dialect.Verify).ConfigureAwait(false) == null) return true;
             var place = await Place.ReadAsync(Sql, dialect).ConfigureAwait(false);
             return dialect.Verify == "" && place.Transaction == id;
+        }
+
+        /// <summary>
+        /// Whether the rollback will leave rows behind, as it does in a MyISAM table. A document may then have a number whose row
+        /// is gone. It asks in advance, because the rollback may close the connection.
+        /// </summary>
+        internal async Task<bool> WillRollbackBeIncompleteAsync()
+        {
+            if (dialect.Warnings == "") return false;
+            try
+            {
+                await Sql.ExecuteAsync(dialect.Mark).ConfigureAwait(false);
+                await Sql.ExecuteAsync(dialect.RollbackToMark).ConfigureAwait(false);
+                var warnings = await Sql.QueryAsync(dialect.Warnings).ConfigureAwait(false);
+                return warnings.Exists(warning => Sql.Whole(warning[1]) == IncompleteRollback);
+            }
+            catch (Exception error) when (Sql.IsFailure(error))
+            {
+                // The error of the transaction says more.
+                return false;
+            }
         }
 
         internal void Commit()

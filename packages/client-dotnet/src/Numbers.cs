@@ -195,6 +195,10 @@ namespace Tranca
                 catch
                 {
                     await draws.CloseAsync().ConfigureAwait(false);
+                    if (draws.Drawn.Any() && await marked.WillRollbackBeIncompleteAsync().ConfigureAwait(false))
+                    {
+                        foreach (var number in draws.Drawn.Where(one => one.IsOpen)) await number.DepartAsync().ConfigureAwait(false);
+                    }
                     isClosed = giveBack != null && draws.Drawn.Any() && marked.TryRollbackByClosing();
                     if (!isClosed) marked.Rollback();
                     throw;

@@ -51,6 +51,14 @@ class OpenNumbers:
                 number._settler.report(number, "used", may_ride=True)
             number.settle_later(committed=True)
 
+    def check_rollback(self, connection: Connection | None) -> None:
+        """Keeps the numbers in doubt if the ROLLBACK that has just run on the driver's `connection` was incomplete."""
+        numbers = [*self.kept, *self._undone]
+        if connection is None or not numbers or not numbers[0]._settler.table.was_rollback_incomplete(connection):
+            return
+        answers = [number._settler.report(number, None) for number in numbers if number.committed is None]
+        numbers[0]._settler.wait_for_answer(*answers)
+
     def settle(self, has_ended: bool, may_commit: bool = False, connection: Connection | None = None) -> None:
         """For all that `confirm` has not taken.
 

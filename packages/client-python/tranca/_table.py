@@ -22,6 +22,8 @@ from ._server import is_file, must_be_writable
 KEEP_MS = 90 * 86_400_000
 # How many numbers one statement or request has.
 BLOCK_MAX = 500
+# The code of the warning `ER_WARNING_NOT_COMPLETE_ROLLBACK` of MariaDB and MySQL.
+INCOMPLETE_ROLLBACK = "1196"
 
 # `taken`: a document has the number, but not by this reservation.
 Outcome = Literal["used", "taken", "aborted"]
@@ -227,6 +229,14 @@ class Table:
         if inserted:
             self.delete_rows(connection, inserted)
         raise NotInTransaction("it is in no transaction") if wrong is None else wrong_database(*wrong)
+
+    def was_rollback_incomplete(self, connection: Connection) -> bool:
+        """Whether the ROLLBACK that has just run has left rows behind, as it does in a MyISAM table. A document may then have
+        a number whose row is gone."""
+        if self.dialect.warnings:
+            with suppress(Exception):  # The error of the transaction says more.
+                return any(texts(row)[1] == INCOMPLETE_ROLLBACK for row in query(connection, self.dialect.warnings))
+        return False
 
     def has_row(self, connection: Connection, row: Row) -> bool:
         """Only for the holder: inside its transaction, or after its end."""

@@ -19,7 +19,7 @@ class Attempt:
         self.has_ended = False
         # The block may commit by itself, or COMMIT was sent.
         self.may_have_committed = is_borrowed
-        # The transaction ended early, and a document may have these numbers without their rows.
+        # The transaction ended early or its rollback was incomplete, so a document may have these numbers without their rows.
         self.lost: set[Row] = set()
         # After a COMMIT that succeeded: the rows that it has stored.
         self.committed: set[Row] = set()
@@ -86,6 +86,8 @@ class Attempt:
         with suppress(Exception):  # The first error says more.
             self.connection.rollback()
             self.has_ended = True
+            if self._used and self._table.was_rollback_incomplete(self.connection):
+                self.lost = set(self._used)
             # The connection has lasted, so its server still has whatever the block has committed.
             if self._exposed:
                 with short_transaction(self.connection):

@@ -111,6 +111,7 @@ def _follow(connection: Any) -> OpenNumbers:
             idle = None if close in steps else connection.connection
         finally:
             counts.clear()
+            numbers.check_rollback(connection.connection)
             numbers.settle(has_ended=True, may_commit=may_commit, connection=idle)
 
     def on_savepoint() -> str | None:

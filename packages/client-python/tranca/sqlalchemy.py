@@ -136,6 +136,7 @@ def _follow(connection: Any) -> OpenNumbers:
             finally:
                 counts.clear()
                 with _waits_of(connection):
+                    numbers.check_rollback(getattr(connection._dbapi_connection, "dbapi_connection", None))
                     numbers.settle(has_ended=True, connection=idle)
 
         return end_and_settle

@@ -63,6 +63,16 @@ export interface Dialect {
   readonly mark: string
   readonly verify: string
   /**
+   * A statement that lists the warnings of a rollback, with their codes in the second column. The code 1196 says that
+   * the transaction has written to a table that cannot roll back, such as a MyISAM table.
+   */
+  readonly warnings: string
+  /**
+   * A statement that rolls back to the savepoint of `mark`. Right after `mark` it undoes nothing, but gives the
+   * `warnings` of the whole transaction. It is for a client that cannot use the connection after the ROLLBACK.
+   */
+  readonly rollbackToMark: string
+  /**
    * The INSERT that records a number as used. It inserts no row if that would violate a key. It makes no read that
    * could cause other transactions to fail.
    */
@@ -308,6 +318,8 @@ function dialect(engine: Engine, own: Pick<Dialect, 'name' | 'detect' | 'use'> &
     autocommitOn: '',
     mark: '',
     verify: '',
+    warnings: '',
+    rollbackToMark: '',
     useAndPlace: returning ? `${own.use} ${returning(state)}` : '',
     useMany: '',
     listRows: `SELECT serial_no, ${read('reservation')}, ${read('aborted')} FROM tranca_numbers${hint} WHERE ${NUMBERS}`,
@@ -453,6 +465,8 @@ function innodb(
       autocommitOn: 'SET autocommit = 1',
       mark: 'SAVEPOINT tranca_mark',
       verify: 'RELEASE SAVEPOINT tranca_mark',
+      warnings: 'SHOW WARNINGS',
+      rollbackToMark: 'ROLLBACK TO SAVEPOINT tranca_mark',
       use: `INSERT IGNORE INTO tranca_numbers ${NAMES} VALUES (${USED})`,
       useMany: `INSERT IGNORE INTO tranca_numbers ${NAMES} VALUES {rows}`,
       ...own,

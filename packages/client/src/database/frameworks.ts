@@ -59,7 +59,7 @@ const prisma: Framework = {
     let preparesSavepoints = true
     const run = async (sql: string, on = client): Promise<unknown> => {
       if (givesRows(sql)) return on.$queryRawUnsafe(sql)
-      const isSavepoint = /^(RELEASE )?SAVEPOINT/.test(sql)
+      const isSavepoint = /^(RELEASE |ROLLBACK TO )?SAVEPOINT/.test(sql)
       if (isSavepoint && !preparesSavepoints) return runSavepoint(on, sql)
       try {
         return { rowCount: await on.$executeRawUnsafe(sql) }

@@ -155,12 +155,13 @@ export function orderTransactions({ _engine: engine, _engineConfig: config }: Fo
 }
 
 /**
- * Sets or releases a savepoint through Prisma's mechanism for nested transactions. Prisma sends all other SQL as
+ * Sets, releases or rolls back a savepoint through Prisma's mechanism for nested transactions. Prisma sends all other SQL as
  * prepared statements, and MySQL cannot prepare savepoint statements.
  */
 export async function runSavepoint(transaction: Foreign, sql: string): Promise<void> {
   const { _engine: engine, _engineConfig: config } = transaction
   const { id } = await transaction._createPrismaPromise((scope: Scope) => scope)
   if (sql.startsWith('RELEASE')) await engine.transaction('commit', {}, { id })
+  else if (sql.startsWith('ROLLBACK')) await engine.transaction('rollback', {}, { id })
   else await engine.transaction('start', {}, { ...config.transactionOptions, newTxId: id })
 }

@@ -84,7 +84,7 @@ export function bind(
  * determine this in advance. MariaDB's RETURNING does not count, because older servers ignore that clause.
  */
 export function givesRows(sql: string): boolean {
-  return sql.startsWith('SELECT') || sql.includes('DO NOTHING RETURNING')
+  return sql.startsWith('SELECT') || sql.startsWith('SHOW') || sql.includes('DO NOTHING RETURNING')
 }
 
 /**

@@ -4,6 +4,7 @@ import type { Lock } from '../locks/lock.ts'
 import { OTHER_TRANSACTION } from './dialects.ts'
 import type { Lease } from './drivers.ts'
 import { guarded } from './guarded-connection.ts'
+import { wasIncomplete, willBeIncomplete } from './incomplete-rollback.ts'
 import {
   nestedTransaction,
   sharedConnection,
@@ -31,7 +32,8 @@ export interface TransactionOutcome {
   readonly error?: unknown
   /**
    * True if the transaction ended while the application was still using it, for example by a deadlock. Later statements
-   * may then have committed documents without the rows that record their numbers.
+   * may then have committed documents without the rows that record their numbers. Also true after a rollback that was
+   * incomplete, because it may have left such documents too.
    */
   readonly isLost: boolean
   /**
@@ -77,6 +79,7 @@ export class Transaction {
   #id: string | undefined
   #key: string | undefined
   #lost: TrancaError | undefined
+  #isIncomplete = false
 
   /**
    * @param pooled the driver's object for the physical connection, if the driver has a stable one; see
@@ -188,11 +191,16 @@ export class Transaction {
     return result
   }
 
+  /** Asks the database with `isIncomplete` whether the rollback leaves rows behind, if a number was drawn. */
+  async checkRollback(isIncomplete: typeof wasIncomplete): Promise<void> {
+    if (this.#rows.length > 0) this.#isIncomplete ||= await isIncomplete(this.connection, this.table.dialect)
+  }
+
   async finish(end: Omit<TransactionOutcome, 'isLost' | 'committed'>): Promise<void> {
     if (this.#key !== undefined) openTransactionKeys.delete(this.#key)
     const committed = end.isCommitted ? this.#committed : new Set<number>()
     for (const handler of this.#handlers)
-      await handler({ isLost: this.#lost !== undefined, committed, ...end })
+      await handler({ isLost: this.#lost !== undefined || this.#isIncomplete, committed, ...end })
   }
 
   /**
@@ -381,7 +389,12 @@ async function transact<T>(
       )
     } else
       result = await lease.transaction(
-        (handle) => run(handle, plan.source.connectionOf(handle)),
+        (handle) =>
+          run(handle, plan.source.connectionOf(handle)).catch(async (error: unknown) => {
+            // The framework sends the ROLLBACK, and gives the connection to its next user.
+            await transaction?.checkRollback(willBeIncomplete)
+            throw error
+          }),
         plan.options,
       )
     isCommitted = true
@@ -399,6 +412,7 @@ async function transact<T>(
         ({ isInside }) => isInside === true,
         () => true,
       )
+    if (lease.transaction === undefined && !isBroken) await transaction?.checkRollback(wasIncomplete)
     throw error
   } finally {
     if (switchesAutocommit) await cleanUp(autocommitOn)

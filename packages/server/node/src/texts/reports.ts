@@ -16,7 +16,7 @@ const en = {
   mistakeHidden: 'only administrators see the mistake',
   counter: '{name:word} in {namespace:word}',
   transactionLost:
-    'numbers whose transactions ended early: {count}. A program went on after an error, so a document may have them or not: settle them, and have the program corrected (tranca sequence reconcile --settle)',
+    'numbers whose transactions ended early: {count}. A program went on after an error, or wrote to a table that cannot roll back, so a document may have them or not: settle them, and have the program corrected (tranca sequence reconcile --settle)',
   failedNumbers:
     'numbers set aside: {count}. Documents may have them: confirm those that are on a document, roll back the others (tranca doctor has the commands)',
   inDoubt:
@@ -127,7 +127,7 @@ const ptBr = {
   mistakeHidden: 'só administradores veem o erro',
   counter: '{name} em {namespace}',
   transactionLost:
-    'números cujas transações terminaram antes da hora: {count}. Um programa continuou depois de um erro, e um documento pode ter ficado com eles ou não: acerte-os e peça a correção do programa (tranca sequence reconcile --settle)',
+    'números cujas transações terminaram antes da hora: {count}. Um programa continuou depois de um erro ou gravou em uma tabela sem rollback, e um documento pode ter ficado com eles ou não: acerte-os e peça a correção do programa (tranca sequence reconcile --settle)',
   failedNumbers:
     'números postos de lado: {count}. Eles podem estar em documentos: confirme os que estão em um documento e devolva os outros (tranca doctor mostra os comandos)',
   inDoubt:

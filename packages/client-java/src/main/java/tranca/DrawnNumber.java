@@ -30,7 +30,7 @@ public final class DrawnNumber {
   private volatile Boolean keepsFailing;
   /** The locks inside which the number was drawn. */
   private final List<Lock> blocks = Enclosing.blocks();
-  private final Numbers numbers;
+  final Numbers numbers;
   private final Connection connection;
   private final Map<String, Object> result;
   /** A document may have the number without its row, so the table cannot decide. */

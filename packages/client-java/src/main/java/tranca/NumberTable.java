@@ -1,7 +1,9 @@
 package tranca;
 
 import java.sql.Connection;
+import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -22,6 +24,9 @@ import java.util.function.Predicate;
  * <p>A `row` is the parameters of one reservation: counter, value, reservation and reservedMs.
  */
 final class NumberTable {
+  /** The code of the warning `ER_WARNING_NOT_COMPLETE_ROLLBACK` of MariaDB and MySQL. */
+  private static final int INCOMPLETE_ROLLBACK = 1196;
+
   /** What the table says of a reservation. */
   enum Outcome {
     /** Its transaction has committed the number. */
@@ -325,6 +330,24 @@ final class NumberTable {
   /** At the beginning of a transaction, for {@link #isSameTransaction}. */
   void mark(Connection connection) throws SQLException {
     if (dialect.has("mark")) on(connection).execute("mark", Map.of());
+  }
+
+  /**
+   * Whether the ROLLBACK that has just run has left rows behind, as it does in a MyISAM table. A document may then have a number
+   * whose row is gone.
+   */
+  boolean wasRollbackIncomplete(Connection connection) {
+    if (!dialect.has("warnings")) return false;
+    // MySQL cannot prepare this statement.
+    try (Statement statement = connection.createStatement(); ResultSet rows = statement.executeQuery(dialect.get("warnings").text)) {
+      while (rows.next()) {
+        if (rows.getInt(2) == INCOMPLETE_ROLLBACK) return true;
+      }
+      return false;
+    } catch (SQLException error) {
+      // The error of the transaction says more.
+      return false;
+    }
   }
 
   /**

@@ -38,7 +38,7 @@ final class NumberTransaction implements Numbers.Draw {
   /** A COMMIT has failed. It may still take effect, also if the driver has connected again for the ROLLBACK. */
   private boolean isUncertain;
   private boolean hasCommitted;
-  /** The transaction of a draw has ended behind our back. */
+  /** The transaction of a draw has ended behind our back, or its rollback was incomplete. */
   private TrancaException lost;
   /** Of a lost transaction: a document may have them without their rows. */
   private final List<DrawnNumber> doubtful = new ArrayList<>();
@@ -212,6 +212,7 @@ final class NumberTransaction implements Numbers.Draw {
       if (mustReconnect() && table.dialect.name.startsWith("postgresql")) rollbackAndBegin();
       else connection.rollback();
       hasEnded = true;
+      if (lost == null && id != null && table.wasRollbackIncomplete(connection)) lost = DrawnNumber.transactionLost(null);
     } catch (SQLException | RuntimeException error) {
       if (error != cause) cause.addSuppressed(error);
       abort(cause);

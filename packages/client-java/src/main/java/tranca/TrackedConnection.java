@@ -100,6 +100,7 @@ final class TrackedConnection implements InvocationHandler {
     if (failure == null) return;
     try {
       connection.rollback();
+      checkRollback();
     } catch (SQLException error) {
       failure.addSuppressed(error);
     }
@@ -112,7 +113,14 @@ final class TrackedConnection implements InvocationHandler {
     committed.forEach(DrawnNumber::settleAfterCommit);
   }
 
+  /** Keeps the numbers in doubt if the ROLLBACK that has just run was incomplete. */
+  private void checkRollback() {
+    if (drawn.isEmpty() || !drawn.get(0).numbers.table.wasRollbackIncomplete(connection)) return;
+    for (DrawnNumber number : drawn) number.leaveInDoubt(DrawnNumber.transactionLost(null));
+  }
+
   private void giveBack() {
+    checkRollback();
     long startedNs = System.nanoTime();
     for (DrawnNumber number : drawn) number.settleAfterRollback(System.nanoTime() - startedNs < RETURN_NS ? connection : null);
     drawn.clear();

@@ -114,6 +114,21 @@ export const cases = {
   commit: { steps: STORE, outcome: stored },
   two: { steps: [...STORE, ...STORE], outcome: { rows: 2, states: ['confirmed', 'confirmed'] } },
   rollback: { steps: [...STORE, FAIL], outcome: returned('failed') },
+  /** A document in such a table outlives the ROLLBACK. The library sees the warning unless the program rolls back by itself. */
+  rollbackIncomplete: {
+    steps: [DRAW, sql("INSERT INTO myisam_document VALUES ('{number}')"), FAIL],
+    outcome: { error: 'failed', rows: 0, states: ['inDoubt'] },
+    forms: ['transaction', 'borrowed', 'hook'],
+    needsFramework: true,
+    runsAlone: true,
+    engine: 'mariadb',
+  },
+  /** Neither a read of a table that cannot roll back nor another warning keeps a number in doubt. */
+  rollbackComplete: {
+    steps: [...STORE, sql('SELECT COUNT(*) FROM myisam_document'), sql('DO 1 / 0'), FAIL],
+    outcome: returned('failed'),
+    engine: 'mariadb',
+  },
   batch: { steps: [['batch', STORE]], outcome: stored, forms: ['transaction'] },
   autocommit: {
     steps: STORE,

@@ -22,6 +22,7 @@ const SCHEMA = [
   // At SERIALIZABLE, the drill's own look at one act must not meet the open rows of another.
   'CREATE INDEX by_act ON document (act)',
   'CREATE TABLE unique_document (series varchar(9), number varchar(9), PRIMARY KEY (series, number))',
+  'CREATE TABLE myisam_document (number varchar(9)) /*! ENGINE = MyISAM */',
   'CREATE TABLE stock (id int PRIMARY KEY, amount int NOT NULL)',
   'INSERT INTO stock VALUES (0, 0), (1, 0)',
 ]

@@ -114,6 +114,13 @@ export const differences: readonly Difference[] = [
   {
     driver: 'advpl',
     client: 'AdvPL',
+    cases: { rollbackIncomplete: { error: 'failed', rows: 0, states: ['free'] } },
+    en: 'DBAccess sends the ROLLBACK. If a MyISAM table keeps the document, its number returns all the same.',
+    pt: 'Quem envia o ROLLBACK é o DBAccess. Se uma tabela MyISAM fica com o documento, o número dele volta mesmo assim.',
+  },
+  {
+    driver: 'advpl',
+    client: 'AdvPL',
     cases: withoutMany,
     en: 'Each call draws one number, and each number is settled alone.',
     pt: 'Cada chamada tira um número, e cada número é resolvido sozinho.',
