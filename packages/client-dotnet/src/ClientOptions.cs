@@ -31,10 +31,11 @@ namespace Tranca
         /// If true, calls of a <see cref="Connector"/> fail at once with <c>unreachable</c> while the cluster is known to be
         /// down, so that waiting calls do not use up the application's workers. The cluster counts as down from the moment at
         /// which one call has waited the whole <see cref="Patience"/> without reaching a leader, until it answers again. A
-        /// failover and a wait for a busy lock are no outage. While the HTTP gateway works without the cluster (emergency mode),
-        /// only licenses and seats work.
+        /// failover, a wait for a busy lock and a stall of this process are no outage. While the HTTP gateway works without the
+        /// cluster (emergency mode), only licenses and seats work. With false, each call waits for the whole patience, which
+        /// suits a batch job. Default: true.
         /// </summary>
-        public bool FailFast { get; set; }
+        public bool FailFast { get; set; } = true;
 
         /// <summary>The language of refusals: <c>pt-BR</c> or <c>en</c>.</summary>
         public string Language { get; set; } = "pt-BR";

@@ -15,18 +15,12 @@ namespace Tranca
     internal sealed class OutageDetector
     {
         /// <summary>The interval at which a session with waiting calls checks that the cluster still answers.</summary>
-        private const int ProbeMs = 500;
+        private const int ProbeMs = Countdown.ReadMs;
         /// <summary>
         /// The shortest wait for the answer to a probe, which is a read that tests whether the cluster answers. A failover
         /// takes less time, so it does not count as an outage even if <see cref="ClientOptions.Patience"/> is short.
         /// </summary>
         private const int ProbeWaitMinMs = 3000;
-        /// <summary>
-        /// The longest normal time between two checks of whether the cluster has answered. A longer gap means that this
-        /// process was paused, and is not counted toward an outage.
-        /// </summary>
-        private const int GapMaxMs = 2 * ProbeMs;
-        private const long Never = long.MaxValue;
         private static readonly Stopwatch Clock = Stopwatch.StartNew();
 
         private readonly long patienceMs;
@@ -36,11 +30,9 @@ namespace Tranca
         /// test read).
         /// </summary>
         private Task awaited;
-        /// <summary>The time from which the cluster counts as down if <see cref="awaited"/> has no answer.</summary>
-        private long downAtMs;
+        /// <summary>The time until the cluster counts as down if <see cref="awaited"/> gets no answer, or null.</summary>
+        private Countdown untilDown;
         private long nextProbeAtMs;
-        /// <summary>The time of the latest check of whether the cluster has answered a probe (a test read).</summary>
-        private long checkedAtMs = Never;
 
         /// <summary>
         /// Creates the outage detector of one session. <paramref name="before"/> is the detector of the previous session, or
@@ -50,38 +42,32 @@ namespace Tranca
         {
             patienceMs = (long)patience.TotalMilliseconds;
             awaited = opened;
-            downAtMs = before?.DownAtMs ?? Never;
+            untilDown = before?.UntilDown;
         }
 
-        private long DownAtMs
+        /// <summary>Null while no answer is awaited.</summary>
+        private Countdown UntilDown
         {
             get
             {
                 lock (guard)
                 {
                     // Any answer of the cluster ends the outage, even a refusal, because it shows that the cluster is up.
-                    if (awaited.IsCompleted && !(awaited.Exception?.InnerException is SessionLostException)) return Never;
-                    if (checkedAtMs >= downAtMs) return downAtMs;
-                    // Extend the wait for a probe (a test read) by the time for which this process was paused. After a pause,
-                    // the answer may have arrived and still be unread in the socket.
-                    var gapMs = Clock.ElapsedMilliseconds - checkedAtMs;
-                    checkedAtMs += gapMs;
-                    if (gapMs > GapMaxMs) downAtMs += gapMs;
-                    return downAtMs;
+                    return awaited.IsCompleted && !(awaited.Exception?.InnerException is SessionLostException) ? null : untilDown;
                 }
             }
         }
 
         /// <summary>
-        /// Returns how many milliseconds a call may wait for the session to open. The first such call starts the countdown after
+        /// Returns the time for which a call may wait for the session to open. The first such call starts the countdown after
         /// which the cluster counts as down.
         /// </summary>
-        internal long BeginOpeningWait()
+        internal Countdown BeginOpeningWait()
         {
             lock (guard)
             {
-                if (downAtMs == Never) downAtMs = Clock.ElapsedMilliseconds + patienceMs;
-                return Math.Min(patienceMs, DownAtMs - Clock.ElapsedMilliseconds);
+                if (UntilDown == null || untilDown.LeftMs() > patienceMs) untilDown = new Countdown(patienceMs);
+                return untilDown;
             }
         }
 
@@ -91,7 +77,7 @@ namespace Tranca
         /// </summary>
         internal void ThrowIfDown(Caller caller)
         {
-            if (Clock.ElapsedMilliseconds >= DownAtMs && !caller.IsAlone && !caller.HasEnded) throw caller.Unreachable();
+            if (UntilDown?.LeftMs() == 0 && !caller.IsAlone && !caller.HasEnded) throw caller.Unreachable();
         }
 
         /// <summary>Waits until the task has ended, and throws <c>unreachable</c> if the cluster turns out to be down before that.</summary>
@@ -116,10 +102,9 @@ namespace Tranca
         {
             lock (guard)
             {
-                if (DownAtMs != Never || Clock.ElapsedMilliseconds < nextProbeAtMs || caller.IsAlone) return;
-                checkedAtMs = Clock.ElapsedMilliseconds;
-                nextProbeAtMs = checkedAtMs + ProbeMs;
-                downAtMs = Clock.ElapsedMilliseconds + Math.Max(patienceMs, ProbeWaitMinMs);
+                if (UntilDown != null || Clock.ElapsedMilliseconds < nextProbeAtMs || caller.IsAlone) return;
+                nextProbeAtMs = Clock.ElapsedMilliseconds + ProbeMs;
+                untilDown = new Countdown(Math.Max(patienceMs, ProbeWaitMinMs));
                 awaited = Task.Run(() => caller.SendAsync(new Request(HttpMethod.Get, "/v1/ops/lock.get?name=probe")));
             }
         }

@@ -79,15 +79,13 @@ namespace Tranca
             if (current.IsCompleted) return await current.ConfigureAwait(false);
             using (var timer = CancellationTokenSource.CreateLinkedTokenSource(cancellation))
             {
-                var leftMs = detector?.BeginOpeningWait() ?? options.Patience.TotalMilliseconds;
-                var patienceMs = (int)Math.Max(0, Math.Min(leftMs, limitMs));
+                var patience = detector?.BeginOpeningWait() ?? new Countdown((long)options.Patience.TotalMilliseconds);
                 var waited = Stopwatch.StartNew();
-                // Task.Delay can end a few milliseconds early, so this loop waits for the remaining time. Otherwise the outage
-                // detector would not yet count the cluster as down, and the next FailFast call would wait too.
-                while (!current.IsCompleted && !timer.IsCancellationRequested && waited.ElapsedMilliseconds < patienceMs)
+                while (!current.IsCompleted && !timer.IsCancellationRequested)
                 {
-                    var restMs = (int)Math.Max(1, patienceMs - waited.ElapsedMilliseconds);
-                    await Task.WhenAny(current, Task.Delay(restMs, timer.Token)).ConfigureAwait(false);
+                    var leftMs = Math.Min(patience.LeftMs(), limitMs - waited.ElapsedMilliseconds);
+                    if (leftMs <= 0) break;
+                    await Task.WhenAny(current, Task.Delay((int)Math.Min(leftMs, Countdown.ReadMs), timer.Token)).ConfigureAwait(false);
                 }
                 timer.Cancel();
             }

@@ -166,9 +166,9 @@ internal static class Web
     private static async Task RefusalsAsync(Func<ClientOptions, Connector> open)
     {
         var between = new Between { Answer = (path, body) => Problem(503, "noLeader") };
-        var options = new ClientOptions { Handler = between, FailFast = true, Patience = TimeSpan.FromMilliseconds(200) };
+        var options = new ClientOptions { Handler = between, Patience = TimeSpan.FromMilliseconds(200) };
         using (var fast = open(options))
-        using (var patient = open(new ClientOptions { Handler = between, Patience = options.Patience }))
+        using (var patient = open(new ClientOptions { Handler = between, FailFast = false, Patience = options.Patience }))
         {
             using (var held = await fast.Owner("ana").LockAsync())
             {
@@ -216,7 +216,7 @@ internal static class Web
     private static async Task OutageAsync(Func<ClientOptions, Connector> open)
     {
         var between = new Between();
-        using (var fast = open(new ClientOptions { Handler = between, FailFast = true, Patience = TimeSpan.FromMilliseconds(200) }))
+        using (var fast = open(new ClientOptions { Handler = between, Patience = TimeSpan.FromMilliseconds(200) }))
         {
             await UntilAsync(() => Task.FromResult(fast.IsConnected));
             var held = await fast.Owner("ana").LockAsync("g");

@@ -82,7 +82,7 @@ class Outage(Case):
 
     async def test_calls_fail_at_once_after_one_full_wait_until_a_session_opens(self) -> None:
         with self.without_cluster():
-            patient, fast = self.awaited(patience_ms=20), self.awaited(patience_ms=20, fail_fast=True)
+            patient, fast = self.awaited(patience_ms=20, fail_fast=False), self.awaited(patience_ms=20)
             for connector in (patient, fast):
                 self.assertTrue(self.waits(connector))
                 with self.assertRaises(tranca.Unreachable):
@@ -101,7 +101,7 @@ class Outage(Case):
 
     def test_an_old_member_is_refused_and_is_no_outage(self) -> None:
         advice = "is older than 0.6.0: upgrade the members first"
-        fast = self.blocking(fail_fast=True, patience_ms=PATIENCE_S * 1000)
+        fast = self.blocking(patience_ms=PATIENCE_S * 1000)
         with self.with_members_of("0.5.0"):
             for call in (lambda: tranca.connect(ADDRESSES, self.namespace), fast.client, fast.client):
                 with self.assertRaisesRegex(tranca.Refused, advice) as caught:
@@ -126,7 +126,7 @@ class Outage(Case):
 
     @mock.patch("tranca._outage.PROBE_WAIT_MIN_S", 1.0)
     async def test_an_outage_ends_all_waits_while_the_session_lives_and_a_busy_lock_ends_none(self) -> None:
-        connector = self.awaited(patience_ms=0, fail_fast=True, ttl_ms=120_000)
+        connector = self.awaited(patience_ms=0, ttl_ms=120_000)
         session = connector._link().sessions.current()._session
         await wait_in_loop(session.opened, PATIENCE_S)
         held = await connector.owner("ana").lock("a")
@@ -156,8 +156,20 @@ class Outage(Case):
             clock.monotonic.return_value += 10
             self.assertTrue(outage.is_down, "a known outage lasts without checks")
 
+    def test_a_stall_of_the_process_before_the_first_session_is_no_outage(self) -> None:
+        for fail_fast in (True, False):
+            with self.without_cluster(), mock.patch("tranca._outage.time") as clock:
+                clock.monotonic.return_value = 0.0
+                wait = self.blocking(patience_ms=5000, fail_fast=fail_fast)._client()
+                next(wait)
+                clock.monotonic.return_value += 6
+                with self.assertRaises(tranca.Unreachable):
+                    for _, seconds in wait:
+                        clock.monotonic.return_value += seconds
+                self.assertEqual(clock.monotonic(), 11, "the whole patience passes after the stall")
+
     def test_an_outage_ends_the_wait_for_a_lease_but_not_the_request_for_its_duration(self) -> None:
-        connector = self.blocking(fail_fast=True)
+        connector = self.blocking()
         session, lease = connector.client()._session, connector.lock_lease("a")
         unanswered = mock.Mock(operation="session.call", is_done=False)
         with mock.patch.object(session, "send_detached", return_value=unanswered):

@@ -16,7 +16,6 @@ from ._lock import HeldLock
 from ._lock_call import INHERITED, LockCall
 from ._lock_lease import LockLease
 from ._numbers import Numbers
-from ._real_time import time
 from ._seat import Seat
 from ._sessions import Sessions
 from ._steps import BLOCKING, Block, Runner, Steps, call
@@ -37,7 +36,7 @@ class BaseConnector(Block):
     _runner: Runner
 
     def __init__(
-        self, addresses: str | Iterable[str], namespace: str, *, emergency_gateway: str | None = None, fail_fast: bool = False, **options: Any
+        self, addresses: str | Iterable[str], namespace: str, *, emergency_gateway: str | None = None, fail_fast: bool = True, **options: Any
     ) -> None:
         """Takes the arguments of `connect`. While no session is open, a call waits for `patience_ms`, and then raises Unreachable.
         `on_lost` is called for each lost session.
@@ -45,7 +44,8 @@ class BaseConnector(Block):
         `emergency_gateway`: the URL of a gateway that grants licenses while no member answers (docs/emergency.md).
 
         `fail_fast`: after one call has waited for `patience_ms` without reaching a leader, calls raise Unreachable at once until the
-        cluster answers again. An outage then does not fill the application's workers. A failover and a busy lock are no outage.
+        cluster answers again. An outage then does not fill the application's workers. A failover, a busy lock and a stall
+        of this process are no outage. With False, each call waits for `patience_ms`, which suits a batch job.
         """
         self.namespace = namespace
         self._addresses = addresses if isinstance(addresses, str) else list(addresses)
@@ -266,11 +266,11 @@ class _ConnectorOwner(Owner):
 def _granter(sessions: Sessions, gateway: EmergencyGateway) -> Steps[Any]:
     """Waits until the cluster or the gateway grants licenses, and gives that session."""
     client = sessions.current()
-    opened, until = client._session.opened, time.monotonic() + sessions.begin_wait(client)
+    opened, patience = client._session.opened, sessions.begin_wait(client)
     while not opened.is_done:
         if gateway.grants_licenses:
             return gateway.session
-        if time.monotonic() >= until and not opened.is_done:
+        if patience.left_s() == 0 and not opened.is_done:
             raise sessions.unreachable({gateway.url: gateway.problem})
         yield opened, LOOK_S
     opened.outcome()

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import math
 from collections.abc import Callable
 
 from ._real_time import time
@@ -15,9 +14,26 @@ PROBE_S = 0.5
 # The shortest wait for the answer to a probe, which is a read that tests whether the cluster answers. A failover takes less
 # time, so it does not count as an outage even if the connector's `patience_ms` is short.
 PROBE_WAIT_MIN_S = 3.0
-# The longest normal time between two checks of whether the cluster has answered. A longer gap means that this process was
-# paused, and is not counted toward an outage.
-GAP_MAX_S = 2 * PROBE_S
+# A longer time between two readings of a `Countdown` means that this process was stalled.
+STALL_S = 2 * PROBE_S
+
+
+class Countdown:
+    """Counts down the time for which the cluster may stay silent. The time in which this process is stalled does not count,
+    because the cluster's answer may have arrived meanwhile and still be unread in the socket. A call that waits must read the
+    countdown every `PROBE_S` seconds. Any thread may do so."""
+
+    def __init__(self, seconds: float) -> None:
+        self._reading: tuple[float, float] = (time.monotonic(), seconds)
+
+    def left_s(self) -> float:
+        """Returns the time that remains, or 0."""
+        read_at, left_s = self._reading
+        now = time.monotonic()
+        if now - read_at <= STALL_S:
+            left_s -= now - read_at
+        self._reading = (now, left_s)
+        return max(0.0, left_s)
 
 
 class OutageDetector:
@@ -30,44 +46,37 @@ class OutageDetector:
         opens."""
         self._patience_s = patience_s
         self._opened = opened
-        # A pair: the future of the answer that this detector awaits from the cluster, and the deadline after which the cluster
-        # counts as down if that answer has not come.
-        self._awaited = (opened, math.inf if before is None else before._down_at)
+        # A pair: the future of the answer that this detector awaits from the cluster, and the time until the cluster counts as
+        # down if that answer does not come.
+        self._awaited: tuple[Future, Countdown | None] = (opened, None if before is None else before._until_down)
         self._next_probe_at = 0.0
-        # The time of the latest check of whether the cluster has answered.
-        self._checked_at = 0.0
 
     @property
     def is_down(self) -> bool:
-        return bool(time.monotonic() >= self._down_at)
+        until_down = self._until_down
+        return until_down is not None and until_down.left_s() == 0
 
-    def begin_opening_wait(self) -> float:
-        """Notes that a call waits for the session to open, and returns for how many seconds that call may wait."""
-        now: float = time.monotonic()
-        down_at = min(self._down_at, now + self._patience_s)
-        self._awaited = (self._opened, down_at)
-        return max(0.0, down_at - now)
+    def begin_opening_wait(self) -> Countdown:
+        """Notes that a call waits for the session to open, and returns the time for which that call may wait."""
+        until_down = self._until_down
+        if until_down is None or until_down.left_s() > self._patience_s:
+            until_down = Countdown(self._patience_s)
+        self._awaited = (self._opened, until_down)
+        return until_down
 
     def maybe_probe(self, probe: Callable[[], Future]) -> None:
         """Tests the cluster by calling `probe`, unless a test is in flight or was sent a moment ago. `probe` must send a read
         that only a leader with a majority answers."""
         now = time.monotonic()
-        if self._down_at == math.inf and now >= self._next_probe_at:
-            self._next_probe_at, self._checked_at = now + PROBE_S, now
-            self._awaited = (probe(), now + max(self._patience_s, PROBE_WAIT_MIN_S))
+        if self._until_down is None and now >= self._next_probe_at:
+            self._next_probe_at = now + PROBE_S
+            self._awaited = (probe(), Countdown(max(self._patience_s, PROBE_WAIT_MIN_S)))
 
     @property
-    def _down_at(self) -> float:
-        checked_at, now = self._checked_at, time.monotonic()
-        answer, down_at = self._awaited
-        # Extend the wait for a probe (a test read) by the time for which this process was paused. After a pause, the answer
-        # may have arrived and still be unread in the socket.
-        if answer is not self._opened and not answer.is_done and checked_at < down_at and now - checked_at > GAP_MAX_S:
-            down_at += now - checked_at
-            self._awaited = (answer, down_at)
-        self._checked_at = now
+    def _until_down(self) -> Countdown | None:
+        answer, until_down = self._awaited
         # Any answer of the cluster ends the outage, even a refusal, because it shows that the cluster is up.
-        return math.inf if answer.is_done and not isinstance(answer.error, SessionLost) else down_at
+        return None if answer.is_done and not isinstance(answer.error, SessionLost) else until_down
 
 
 def may_fail_fast(operation: str) -> bool:

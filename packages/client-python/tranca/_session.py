@@ -24,7 +24,7 @@ from ._holdings import Holding, Holdings, Key, entries_of
 from ._knocker import Knocker
 from ._line import BROKEN, EVENT, OK, PING, PONG, REFUSED, Line, frame
 from ._marks import keep_mark, show_mark
-from ._outage import PROBE_S, OutageDetector, may_fail_fast
+from ._outage import PROBE_S, Countdown, OutageDetector, may_fail_fast
 from ._pending import Pending
 from ._real_time import time
 from ._search import NO_ANSWER, Search, describe, move_step
@@ -116,7 +116,7 @@ class Session:
         self._binding = None
         self._bound = False
         self._proven = None
-        self._open_until = time.monotonic() + patience
+        self._patience = Countdown(patience)
         self._pinged = None
         self._awaited = None
         self._busy = []
@@ -358,7 +358,7 @@ class Session:
     def _seconds_left(self) -> float:
         proven, now = self._proven, time.monotonic()
         if proven is None:
-            return self._open_until - now
+            return self._patience.left_s()
         deadline, jump = proven.monotonic + self._ttl - self._margin, proven.jump()
         if jump > 0:
             if self._jumped[0] is not proven:

@@ -9,7 +9,7 @@ from contextlib import suppress
 from typing import Any
 
 from ._farewell import LostSession
-from ._outage import OutageDetector
+from ._outage import PROBE_S, Countdown, OutageDetector
 from ._steps import BLOCKING, Future, Steps
 from ._threads import call_back
 from .client import Client
@@ -24,7 +24,7 @@ class Sessions:
     """A session looks for the leader until it has found one. A lost session is followed by a new one at once, and a refused one
     after a pause. The new session opens only after the cluster has ended the lost one."""
 
-    def __init__(self, begin: Callable[[LostSession | None], Client], fail_fast: bool = False) -> None:
+    def __init__(self, begin: Callable[[LostSession | None], Client], fail_fast: bool) -> None:
         """`begin` gives a client whose session is being opened, after the end of the lost session that it gets."""
         self.on_lost: Callable[[Any], object] | None = None
         self._begin = begin
@@ -67,17 +67,19 @@ class Sessions:
         """Waits for an open session, for `patience_ms` at most."""
         client = self.current()
         opened = client._session.opened
-        if not opened.is_done and (seconds := self.begin_wait(client)) > 0:
-            yield opened, seconds
+        if not opened.is_done:
+            patience = self.begin_wait(client)
+            while not opened.is_done and (seconds := patience.left_s()) > 0:
+                yield opened, min(seconds, PROBE_S)
         if not opened.is_done:
             raise self.unreachable()
         opened.outcome()
         return client
 
-    def begin_wait(self, client: Client) -> float:
-        """Returns for how many seconds a call may wait for the session of `client` to open."""
+    def begin_wait(self, client: Client) -> Countdown:
+        """Returns the time for which a call may wait for the session of `client` to open."""
         outage: OutageDetector | None = client._session.outage
-        return client._patience_s if outage is None else outage.begin_opening_wait()
+        return Countdown(client._patience_s) if outage is None else outage.begin_opening_wait()
 
     def unreachable(self, others: dict[str, str] | None = None) -> Unreachable:
         """Returns the error for a call that found no leader. `others` maps further addresses, such as that of the emergency

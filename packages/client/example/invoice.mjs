@@ -10,9 +10,9 @@ const db = knex({
 })
 await db.raw('CREATE TABLE IF NOT EXISTS invoice (number text PRIMARY KEY)')
 
-// Connect. If the cluster is down, calls fail after five seconds.
+// Connect. If the cluster is down, calls fail after 30 seconds.
 const addresses = ['127.0.0.1:5555']
-const tranca = new Connector({ addresses, namespace: 'production', failFast: true, patienceMs: 5000 })
+const tranca = new Connector({ addresses, namespace: 'production' })
 const numbers = await tranca.numbers(db)
 
 // A license: Maria gets a seat of the product 4000 for 30 minutes.

@@ -11,8 +11,6 @@ pool.on('error', (error) => console.warn(error.message))
 const tranca = new Connector({
   addresses: process.env.TRANCA_ADDRESSES ?? '127.0.0.1:5555,127.0.0.1:5556,127.0.0.1:5557',
   namespace: 'shop',
-  failFast: true,
-  patienceMs: 5000,
 })
 tranca.on('lost', (error) => console.warn(error.message))
 const shop = new Shop(tranca, pool, await tranca.numbers(pool))

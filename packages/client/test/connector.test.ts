@@ -30,7 +30,7 @@ await t.test(
   'an owner goes on after each outage of more than a minute, and a lost lock releases no new one',
   async (t) => {
     const { world, network, cluster, reach } = fakeCluster()
-    const tranca = new Connector({ ...reach, namespace: 'test' })
+    const tranca = new Connector({ ...reach, namespace: 'test', failFast: false })
     const events: string[] = []
     tranca.on('connected', () => events.push('connected')).on('lost', ({ code }) => events.push(code))
     const user = tranca.owner('u')
@@ -56,11 +56,40 @@ await t.test(
   },
 )
 
+for (const failFast of [true, false]) {
+  await t.test(`a stall before the first session is no outage, with failFast ${failFast}`, async (t) => {
+    const { world, reach } = fakeCluster()
+    const tranca = new Connector({ ...reach, namespace: 'test', patienceMs: 5_000, failFast })
+    const first = tranca.owner('u').lock('a')
+    world.stall(6_000)
+    const second = tranca.owner('u').lock('b')
+    t.strictSame((await world.until(Promise.all([first, second]))).map(({ isHeld }) => isHeld), [true, true])
+    await world.until(tranca.close())
+  })
+}
+
+await t.test('a program that retries at once lets the connector come back', async (t) => {
+  const { world, cluster, reach } = fakeCluster()
+  const tranca = new Connector({ ...reach, namespace: 'test', patienceMs: 3_000 })
+  await world.untilTrue(() => tranca.isConnected, 6_000)
+  for (const node of cluster.nodes) {
+    node.isUp = false
+    node.cutAll()
+  }
+  await t.rejects(world.until(tranca.owner('u').lock('a')), { code: 'unreachable' })
+  let hasFailed = false
+  const next = tranca.owner('u').lock('a').catch(() => (hasFailed = true))
+  await new Promise(setImmediate)
+  t.equal(hasFailed, false, 'the error comes from a timer, so the event loop turns')
+  t.equal(await world.until(next, 10), true)
+  await world.until(tranca.close())
+})
+
 await t.test(
-  'with failFast, calls fail at once from the first full wait until the cluster is back',
+  'by default, calls fail at once from the first full wait until the cluster is back',
   async (t) => {
     const { world, cluster, reach } = fakeCluster()
-    const tranca = new Connector({ ...reach, namespace: 'test', failFast: true, patienceMs: 5_000 })
+    const tranca = new Connector({ ...reach, namespace: 'test', patienceMs: 5_000 })
     const user = tranca.owner('u')
     const failsAfterMs = async (call: Promise<unknown>, code = 'unreachable') => {
       const startMs = world.now()

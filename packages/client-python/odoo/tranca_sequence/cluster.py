@@ -45,9 +45,7 @@ def link_to(database: str, settings: Settings, namespace: str) -> Link:
         closer = threading.Timer(2 * PATIENCE_MS / 1000, link.connector.close)
         closer.daemon = True
         closer.start()
-    # Without `fail_fast`, requests that wait for a number would occupy all of Odoo's workers during an outage of the cluster,
-    # and users who only read would have to wait too.
-    connector = tranca.Connector(settings.addresses, namespace, fail_fast=True, **_options(settings))
+    connector = tranca.Connector(settings.addresses, namespace, **_options(settings))
     return _links.setdefault(key, Link(settings, connector, Pool(database, settings.database)))
 
 

@@ -1,5 +1,6 @@
 import { setMaxListeners } from 'node:events'
 import type { Clock, Timer } from '../runtime/clock.ts'
+import { STALL_MS } from '../runtime/countdown.ts'
 import { type FoundEmergency, findEmergency } from './emergency-file.ts'
 import type { Memory } from './memory.ts'
 
@@ -149,10 +150,15 @@ export class EmergencyMode {
     if (this.#timer !== undefined) clock.clearTimer(this.#timer)
     if (this.#isClosed) return
     const pauseMs = this.#wasKeyChecked ? lookMs : Math.min(lookMs, afterMs - this.silenceMs)
-    this.#timer = clock.setTimer(() => this.#onTimer(), Math.max(PAUSE_MIN_MS, pauseMs))
+    const delayMs = Math.max(PAUSE_MIN_MS, pauseMs)
+    const dueMs = clock.now() + delayMs
+    this.#timer = clock.setTimer(() => this.#onTimer(clock.now() - dueMs), delayMs)
   }
 
-  #onTimer(): void {
+  #onTimer(lateMs: number): void {
+    // A late timer shows a stall of this process, which says nothing about the cluster.
+    if (lateMs > STALL_MS && this.#silentSinceMs !== undefined && !this.#wasKeyChecked)
+      this.#silentSinceMs += lateMs
     const isDue = this.silenceMs >= this.#settings.afterMs
     this.#wasKeyChecked = isDue
     this.#schedule()

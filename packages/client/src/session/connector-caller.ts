@@ -1,13 +1,13 @@
 import { setMaxListeners } from 'node:events'
 import type { EmergencyMode } from '../emergency/mode.ts'
-import { ClosedError, DeadlineError, QueueFullError, RefusedError, SessionLostError } from '../errors.ts'
+import { ClosedError, QueueFullError, RefusedError, SessionLostError, TrancaError } from '../errors.ts'
 import type { Holdings } from '../holding/holdings.ts'
 import type { AnyRequest, OperationName, RequestOf, ResultOf } from '../operations.ts'
 import { anySignal } from '../runtime/any-signal.ts'
 import type { Clock } from '../runtime/clock.ts'
+import { Countdown, READ_MS } from '../runtime/countdown.ts'
 import { checkCallOptions } from './call-options.ts'
 import type { Caller, CallOptions, Committed } from './caller.ts'
-import { unreachable } from './outage.ts'
 import type { Session } from './session.ts'
 import type { SessionSeries } from './sessions.ts'
 
@@ -146,24 +146,33 @@ export class ConnectorCaller implements Caller {
     if (trouble !== undefined) throw trouble
     if (mode?.phase === 'emergency') throw new RefusedError(what, 'emergencyOnly', {})
     if (this.#waiting.size >= waitingMax) throw new QueueFullError(what, waitingMax)
-    const { signal, deadlineMs = Number.POSITIVE_INFINITY } = options
+    const { signal, deadlineMs } = options
     const sinceMs = clock.now()
-    const outageMs = session.status === 'opening' ? session.outage?.beginOpeningWait() : undefined
-    const leftMs = Math.max(0, Math.ceil(Math.min(patienceMs - waitedMs, outageMs ?? patienceMs)))
+    const ofCall = new Countdown(clock, patienceMs - waitedMs)
+    const ofOutage = session.status === 'opening' ? session.outage?.beginOpeningWait() : undefined
+    const leftMs = () => Math.ceil(Math.min(ofCall.leftMs(), ofOutage?.leftMs() ?? patienceMs))
     const stop = new AbortController()
     const until = anySignal([stop.signal, ...(signal ? [signal] : [])])
+    const opened = session.opened({ signal: until.signal, deadlineMs })
+    const look = (): void => {
+      const waitMs = Math.min(leftMs(), READ_MS)
+      if (waitMs > 0) timer = clock.setTimer(look, waitMs)
+      else stop.abort(session.unreachable(what, patienceMs, mode?.problem))
+    }
+    let timer = clock.setTimer(look, Math.min(leftMs(), READ_MS))
     this.#waiting.add(stop)
     try {
-      await session.opened({ signal: until.signal, deadlineMs: Math.min(deadlineMs, leftMs) })
+      await opened
     } catch (error) {
-      if (stop.signal.aborted) throw new RefusedError(what, 'emergencyOnly', {})
-      if (!(error instanceof DeadlineError && leftMs < deadlineMs)) throw error
-      throw unreachable(what, error.detail, patienceMs, session.reachedLimit, mode?.problem)
+      if (!stop.signal.aborted) throw error
+      const { reason } = stop.signal
+      throw reason instanceof TrancaError ? reason : new RefusedError(what, 'emergencyOnly', {})
     } finally {
+      clock.clearTimer(timer)
       until.release()
       this.#waiting.delete(stop)
     }
-    if (options.deadlineMs === undefined) return options
+    if (deadlineMs === undefined) return options
     return { ...options, deadlineMs: Math.max(1, Math.ceil(sinceMs + deadlineMs - clock.now())) }
   }
 }

@@ -1,19 +1,15 @@
 import { SessionLostError, TrancaError } from '../errors.ts'
 import type { Clock, Timer } from '../runtime/clock.ts'
+import { Countdown, READ_MS } from '../runtime/countdown.ts'
 import { givesBack } from './undo.ts'
 
 /** The interval at which a session with waiting calls checks that the cluster still answers. */
-const PROBE_MS = 500
+const PROBE_MS = READ_MS
 /**
  * The shortest wait for the answer to a probe, which is a read that tests whether the cluster answers. A failover takes
  * less time, so it does not count as an outage even if the connector's `patienceMs` is short.
  */
 const PROBE_WAIT_MIN_MS = 3_000
-/**
- * The longest normal time between two checks of whether the cluster has answered. A longer gap means that this process
- * was paused, and is not counted toward an outage.
- */
-const GAP_MAX_MS = 2 * PROBE_MS
 
 interface Parts {
   readonly clock: Clock
@@ -33,16 +29,8 @@ export class OutageDetector {
   readonly #parts: Parts
   /** One callback for each call that waits for the cluster. The callback fails its call when an outage is detected. */
   readonly #waiting = new Set<() => void>()
-  /**
-   * The time from which the cluster counts as down if it has not answered by then. Undefined while no answer is
-   * awaited.
-   */
-  #downAtMs: number | undefined
-  /**
-   * The time of the latest check of whether the cluster has answered a probe (a test read). Undefined before the first
-   * probe.
-   */
-  #checkedAtMs: number | undefined
+  /** The time until the cluster counts as down if it does not answer. Undefined while no answer is awaited. */
+  #untilDown: Countdown | undefined
   #timer: Timer | undefined
 
   /**
@@ -53,10 +41,7 @@ export class OutageDetector {
    */
   constructor(parts: Parts, before: OutageDetector | undefined) {
     this.#parts = parts
-    if (before !== undefined) {
-      before.#skipPause()
-      this.#downAtMs = before.#downAtMs
-    }
+    if (before !== undefined) this.#untilDown = before.#untilDown
     this.#endOnAnswer(parts.opened)
   }
 
@@ -65,18 +50,13 @@ export class OutageDetector {
   }
 
   get isDown(): boolean {
-    this.#skipPause()
-    return this.#downAtMs !== undefined && this.#parts.clock.now() >= this.#downAtMs
+    return this.#untilDown?.leftMs() === 0
   }
 
-  /**
-   * Records that a call has begun to wait for the session to open. Returns the ms that remain until the cluster counts
-   * as down.
-   */
-  beginOpeningWait(): number {
-    const nowMs = this.#parts.clock.now()
-    this.#downAtMs ??= nowMs + this.#parts.patienceMs
-    return this.#downAtMs - nowMs
+  /** Records that a call has begun to wait for the session to open. Returns the time until the cluster counts as down. */
+  beginOpeningWait(): Countdown {
+    this.#untilDown ??= new Countdown(this.#parts.clock, this.#parts.patienceMs)
+    return this.#untilDown
   }
 
   /** Calls `fail` if the cluster turns out to be down before `answer` settles. */
@@ -95,28 +75,16 @@ export class OutageDetector {
     const { clock, patienceMs, probe } = this.#parts
     this.#timer = this.#waiting.size === 0 ? undefined : clock.setTimer(this.#check, PROBE_MS)
     if (this.isDown) for (const fail of this.#waiting) fail()
-    else if (this.#downAtMs === undefined && this.#waiting.size > 0) {
-      this.#checkedAtMs = clock.now()
-      this.#downAtMs = this.#checkedAtMs + Math.max(patienceMs, PROBE_WAIT_MIN_MS)
+    else if (this.#untilDown === undefined && this.#waiting.size > 0) {
+      this.#untilDown = new Countdown(clock, Math.max(patienceMs, PROBE_WAIT_MIN_MS))
       this.#endOnAnswer(probe())
     }
-  }
-
-  /**
-   * Postpones the deadline for the answer to a probe (a test read) by the time for which this process was paused. After
-   * a pause, the answer may have arrived and still be unread in the socket.
-   */
-  #skipPause(): void {
-    if (this.#downAtMs === undefined || this.#checkedAtMs === undefined) return
-    const gapMs = this.#parts.clock.now() - this.#checkedAtMs
-    if (gapMs > GAP_MAX_MS && this.#checkedAtMs < this.#downAtMs) this.#downAtMs += gapMs
-    this.#checkedAtMs += gapMs
   }
 
   /** Ends the outage when the cluster answers. A refusal is an answer too. */
   #endOnAnswer(answer: Promise<unknown>): void {
     const end = (outcome: unknown): void => {
-      if (!(outcome instanceof SessionLostError)) this.#downAtMs = undefined
+      if (!(outcome instanceof SessionLostError)) this.#untilDown = undefined
     }
     answer.then(end, end)
   }

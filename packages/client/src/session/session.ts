@@ -260,7 +260,11 @@ export class Session extends EventEmitter<SessionEvents> implements Caller {
     }
     const outage =
       this.outage && this.status !== 'opening' && mayFailFast(answeredAs(request)) ? this.outage : undefined
-    if (outage?.isDown) return Promise.reject(this.#unreachable(answeredAs(request), outage))
+    if (outage?.isDown) {
+      // Reject from a timer. A program that retries at once would otherwise keep the event loop from reconnecting.
+      const error = this.unreachable(answeredAs(request), outage.patienceMs)
+      return new Promise((_, reject) => this.#settings.clock.setTimer(() => reject(error), 0))
+    }
     let pending: Pending | undefined
     const answer = new Promise((resolve, reject) => {
       const { tracer } = this.#settings
@@ -276,7 +280,7 @@ export class Session extends EventEmitter<SessionEvents> implements Caller {
     })
     outage?.watch(
       answer,
-      () => pending && this.#requests.giveUp(pending, this.#unreachable(answeredAs(request), outage)),
+      () => pending && this.#requests.giveUp(pending, this.unreachable(answeredAs(request), outage.patienceMs)),
     )
     return this.#keepProcessRunning(answer)
   }
@@ -289,15 +293,17 @@ export class Session extends EventEmitter<SessionEvents> implements Caller {
     const { outage } = this
     if (outage === undefined) return wait
     return new Promise((resolve, reject) => {
-      const fail = (): void => reject(this.#unreachable(what, outage))
+      const fail = (): void => reject(this.unreachable(what, outage.patienceMs))
       wait.then(resolve, reject)
       if (outage.isDown) fail()
       else outage.watch(wait, fail)
     })
   }
 
-  #unreachable(what: string, { patienceMs }: OutageDetector): TrancaError {
-    return unreachable(what, { addresses: this.#binding.search.reports() }, patienceMs, this.reachedLimit)
+  /** @internal Returns the error for a call that has found no leader within `patienceMs`. */
+  unreachable(what: string, patienceMs: number, emergencyProblem?: string): TrancaError {
+    const detail = { addresses: this.#binding.search.reports() }
+    return unreachable(what, detail, patienceMs, this.reachedLimit, emergencyProblem)
   }
 
   /**

@@ -7,7 +7,7 @@ await t.test('only an outage ends a wait, and the session goes on after it', asy
   const scene = new Outage(1, t.testdir())
   await scene.ready()
   const host = scene.world.addHost('erp')
-  const tranca = new Connector({ ...scene.optionsOf(host), ttlMs: 30_000, failFast: true, patienceMs: 5_000 })
+  const tranca = new Connector({ ...scene.optionsOf(host), ttlMs: 30_000, patienceMs: 5_000 })
   const { id } = await scene.awaits('a session', tranca.session())
   const pass = (ms: number) => scene.awaits('a pause', scene.pause(host, ms))
   /** Returns the code of the call's error, or 'ok', with the whole seconds that the call took. */
@@ -41,7 +41,7 @@ await t.test('a lease fails fast, and the error hides no lease', async (t) => {
   const scene = new Outage(1, t.testdir())
   await scene.ready()
   const host = scene.world.addHost('erp')
-  const tranca = new Connector({ ...scene.optionsOf(host), ttlMs: 30_000, failFast: true, patienceMs: 5_000 })
+  const tranca = new Connector({ ...scene.optionsOf(host), ttlMs: 30_000, patienceMs: 5_000 })
   const pass = (ms: number) => scene.awaits('a pause', scene.pause(host, ms))
   const take = (name: string, waitMs = 0) =>
     tranca

@@ -82,8 +82,8 @@ public final class ConnectorTest {
   @Test
   public void afterOneFullWaitCallsFailAtOnceUntilTheClusterIsBack() throws Exception {
     try (ServerSocket silent = listen();
-        Connector patient = through(silent).connector();
-        Connector fast = through(silent).failFast(true).connector()) {
+        Connector patient = through(silent).failFast(false).connector();
+        Connector fast = through(silent).connector()) {
       assertTrue(waitsForSession(fast));
       for (Connector tranca : List.of(patient, fast)) assertEquals("unreachable", codeOf(() -> tranca.withLock("a", lock -> null)));
       assertTrue(waitsForSession(patient));
@@ -101,7 +101,7 @@ public final class ConnectorTest {
       Threads.start("test", () -> greetAsLeader(old, "0.5.0"));
       Tranca.Builder at = Tranca.at("127.0.0.1:" + old.getLocalPort()).namespace("old").patience(HOUR);
       mustNameUpgrade(at::connect);
-      try (Connector fast = at.failFast(true).connector()) {
+      try (Connector fast = at.connector()) {
         mustNameUpgrade(() -> fast.withLock("a", lock -> null));
         mustNameUpgrade(() -> fast.seat(4000, Map.of("user", "ana")).acquire(HOUR));
       }
@@ -110,7 +110,7 @@ public final class ConnectorTest {
 
   @Test
   public void aFrozenClusterEndsTheWaitsWhileTheSessionLivesAndABusyLockDoesNot() throws Exception {
-    try (Connector fast = ClientTest.at(ADDRESS).patience(Duration.ofMillis(100)).failFast(true).connector()) {
+    try (Connector fast = ClientTest.at(ADDRESS).patience(Duration.ofMillis(100)).connector()) {
       while (!fast.isConnected()) Thread.yield();
       Lock held = fast.owner("ana").lock("busy");
       assertEquals("timeout", codeOf(() -> fast.owner("bia").lock(Duration.ofMillis(4200), "busy")));
@@ -150,6 +150,17 @@ public final class ConnectorTest {
     assertEquals("the whole patience passes after the pause", 15_000, nowMs.get());
     nowMs.addAndGet(10_000);
     assertTrue("a known outage lasts without checks", outage.isDown());
+  }
+
+  @Test
+  public void aStallOfTheProcessBeforeTheFirstSessionIsNoOutage() {
+    AtomicLong nowMs = new AtomicLong();
+    OutageDetector outage =
+        new OutageDetector(() -> TimeUnit.MILLISECONDS.toNanos(nowMs.get()), TimeUnit.SECONDS.toNanos(5), new CompletableFuture<>(), null);
+    Countdown patience = outage.beginOpeningWait();
+    nowMs.addAndGet(6_000);
+    while (!outage.isDown()) nowMs.addAndGet(TimeUnit.NANOSECONDS.toMillis(patience.nextWaitNs()));
+    assertEquals("the whole patience passes after the stall", 11_000, nowMs.get());
   }
 
   @Test

@@ -22,7 +22,7 @@ import javax.sql.DataSource;
  * }</pre>
  *
  * <p>While no session is open, a call waits for {@link Tranca.Builder#patience}, and then throws {@link UnreachableException}.
- * {@link Tranca.Builder#failFast} avoids that wait during an outage.
+ * Further calls throw at once until the cluster is back: see {@link Tranca.Builder#failFast}.
  */
 public final class Connector implements AutoCloseable {
   /** The work that {@link Connector#withLock} runs while it holds the locks. */

@@ -65,10 +65,10 @@ final class EmergencyGateway {
     Session opening = sessions.current();
     // A wrong field is refused before the wait.
     opening.pendingOf(operation, asked);
-    long leftNs = opening.beginOpeningWait(sessions.patienceNs);
-    for (long sinceNs = System.nanoTime(); !opening.awaitOpen(grantsLicenses() ? MOMENT.atMost(0) : MOMENT); ) {
+    Countdown patience = opening.beginOpeningWait(sessions.patienceNs);
+    while (!opening.awaitOpen(grantsLicenses() ? MOMENT.atMost(0) : MOMENT)) {
       if (grantsLicenses()) return fromGateway.apply(session);
-      if (System.nanoTime() - sinceNs >= leftNs) throw opening.unreachable(Map.of(endpoint.url, problem));
+      if (patience.leftNs() == 0) throw opening.unreachable(Map.of(endpoint.url, problem));
     }
     return fromCluster.apply(withoutAbandoned(opening));
   }

@@ -14,17 +14,12 @@ import java.util.function.LongSupplier;
  */
 final class OutageDetector {
   /** The interval at which a session with waiting calls checks that the cluster still answers. */
-  static final long PROBE_NS = TimeUnit.MILLISECONDS.toNanos(500);
+  static final long PROBE_NS = Countdown.READ_NS;
   /**
    * The shortest wait for the answer to a probe, which is a read that tests whether the cluster answers. A failover takes
    * less time, so it does not count as an outage even if the connector's time limit `patience` is short.
    */
   private static final long PROBE_WAIT_MIN_NS = TimeUnit.SECONDS.toNanos(3);
-  /**
-   * The longest normal time between two checks of whether the cluster has answered. A longer gap means that this process was
-   * paused, and is not counted toward an outage.
-   */
-  private static final long GAP_MAX_NS = 2 * PROBE_NS;
 
   private final LongSupplier clock;
   private final long patienceNs;
@@ -32,27 +27,16 @@ final class OutageDetector {
   /** The latest wait for the cluster to open the session or to answer a probe (a test read). Null before the first wait. */
   private final AtomicReference<Awaited> latest = new AtomicReference<>();
 
-  private final class Awaited {
-    final long sinceNs;
-    volatile long limitNs;
+  private static final class Awaited {
     final CompletableFuture<?> answer;
-    /** The time from the start of this wait (`sinceNs`) to the latest check of whether the cluster has answered. */
-    private long checkedNs;
+    final long sinceNs;
+    /** The time until the cluster counts as down if it does not answer. */
+    final Countdown untilDown;
 
-    Awaited(CompletableFuture<?> answer, long sinceNs, long limitNs) {
+    Awaited(CompletableFuture<?> answer, long sinceNs, Countdown untilDown) {
       this.answer = answer;
       this.sinceNs = sinceNs;
-      this.limitNs = limitNs;
-    }
-
-    /**
-     * Extends the time limit of this wait by the time for which the process was paused. After a pause, the cluster's answer
-     * may have arrived and still be unread in the socket.
-     */
-    synchronized void skipPause() {
-      long gapNs = clock.getAsLong() - sinceNs - checkedNs;
-      if (gapNs > GAP_MAX_NS && checkedNs < limitNs) limitNs += gapNs;
-      checkedNs += gapNs;
+      this.untilDown = untilDown;
     }
 
     /** Returns true if the cluster has answered. A refusal counts too, because it shows that the cluster is up. */
@@ -71,8 +55,8 @@ final class OutageDetector {
     this.clock = clock;
     this.patienceNs = patienceNs;
     this.opened = opened;
-    Awaited unanswered = before == null ? null : before.checkLatest();
-    if (unanswered != null && !unanswered.isAnswered()) latest.set(new Awaited(opened, unanswered.sinceNs, unanswered.limitNs));
+    Awaited unanswered = before == null ? null : before.latest.get();
+    if (unanswered != null && !unanswered.isAnswered()) latest.set(new Awaited(opened, unanswered.sinceNs, unanswered.untilDown));
   }
 
   /**
@@ -95,17 +79,20 @@ final class OutageDetector {
   }
 
   boolean isDown() {
-    return leftNs() <= 0;
+    Awaited awaited = latest.get();
+    return awaited != null && !awaited.isAnswered() && awaited.untilDown.leftNs() == 0;
   }
 
   /**
-   * Returns how many nanoseconds a call may wait for the session to open. The first such call starts the countdown after which
+   * Returns the time for which a call may wait for the session to open. The first such call starts the countdown after which
    * the cluster counts as down.
    */
-  long beginOpeningWait() {
-    if (opened.isDone()) return patienceNs;
-    latest.compareAndSet(null, new Awaited(opened, clock.getAsLong(), patienceNs));
-    return Math.max(0, Math.min(patienceNs, leftNs()));
+  Countdown beginOpeningWait() {
+    Countdown whole = new Countdown(clock, patienceNs);
+    if (opened.isDone()) return whole;
+    latest.compareAndSet(null, new Awaited(opened, clock.getAsLong(), whole));
+    Countdown untilDown = latest.get().untilDown;
+    return untilDown.leftNs() > patienceNs ? whole : untilDown;
   }
 
   /**
@@ -117,22 +104,7 @@ final class OutageDetector {
     long nowNs = clock.getAsLong();
     if (last != null && (!last.isAnswered() || nowNs - last.sinceNs < PROBE_NS)) return;
     Pending probe = new Pending("session.get", Map.of("session", session));
-    if (latest.compareAndSet(last, new Awaited(probe.answer, nowNs, Math.max(patienceNs, PROBE_WAIT_MIN_NS)))) submit.accept(probe);
-  }
-
-  /**
-   * Returns the record of the latest request by which this detector tests the cluster, or null. If that request is a probe (a
-   * test read), first extends its time limit by the time for which this process was paused.
-   */
-  private Awaited checkLatest() {
-    Awaited awaited = latest.get();
-    if (awaited != null && awaited.answer != opened) awaited.skipPause();
-    return awaited;
-  }
-
-  private long leftNs() {
-    Awaited awaited = checkLatest();
-    boolean isOver = awaited == null || awaited.isAnswered();
-    return isOver ? Long.MAX_VALUE : awaited.limitNs - (clock.getAsLong() - awaited.sinceNs);
+    Countdown untilDown = new Countdown(clock, Math.max(patienceNs, PROBE_WAIT_MIN_NS));
+    if (latest.compareAndSet(last, new Awaited(probe.answer, nowNs, untilDown))) submit.accept(probe);
   }
 }

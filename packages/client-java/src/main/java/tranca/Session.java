@@ -106,7 +106,7 @@ final class Session implements Caller, Line.Receiver {
   private final Map<Long, Long> busyUntilNs = new LinkedHashMap<>();
   private final Holdings holdings = new Holdings();
   private final Confirmations confirmations = new Confirmations(this::add, System::nanoTime);
-  private final long openUntilNs;
+  private final Countdown openingPatience;
   private long lastId;
   private List<Long> acks = new ArrayList<>();
   private Line line;
@@ -166,7 +166,7 @@ final class Session implements Caller, Line.Receiver {
     ttlNs = TimeUnit.MILLISECONDS.toNanos(ttlMs);
     marginNs = TimeUnit.MILLISECONDS.toNanos(Math.max(250, ttlMs / 10));
     guarantee = new Guarantee(ttlNs - marginNs);
-    openUntilNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(patienceMs);
+    openingPatience = new Countdown(System::nanoTime, TimeUnit.MILLISECONDS.toNanos(patienceMs));
     opened = new Pending("session.open", this.terms);
     Threads.start("tranca-session", this::run);
   }
@@ -198,11 +198,11 @@ final class Session implements Caller, Line.Receiver {
   }
 
   /**
-   * Returns how many nanoseconds a call may wait for the session to open. That is `patienceNs`, the configured time limit,
+   * Returns the time for which a call may wait for the session to open. That is `patienceNs`, the configured time limit,
    * unless the option `failFast` is set: the outage detector then decides.
    */
-  long beginOpeningWait(long patienceNs) {
-    return outage == null ? patienceNs : outage.beginOpeningWait();
+  Countdown beginOpeningWait(long patienceNs) {
+    return outage == null ? new Countdown(System::nanoTime, patienceNs) : outage.beginOpeningWait();
   }
 
   /**
@@ -499,7 +499,7 @@ final class Session implements Caller, Line.Receiver {
   private long nextDueNs() {
     Long provenNs = guarantee.provenNs();
     long soonNs = holdings.untilExpiryNs(guarantee.elapsedNs(), Math.min(CLOCKS_NS, confirmations.untilDueNs()));
-    long due = provenNs == null ? openUntilNs : System.nanoTime() + Math.min(guarantee.untilLostNs(), soonNs);
+    long due = System.nanoTime() + (provenNs == null ? openingPatience.nextWaitNs() : Math.min(guarantee.untilLostNs(), soonNs));
     if (isBound && !isProofAsked) due = Math.min(due, provenNs + ttlNs / 3);
     if (line != null && awaitedNs != null && search == null) {
       due = Math.min(due, awaitedNs + (pingedNs != null ? silenceMaxNs() : silencePingNs()));
@@ -514,7 +514,7 @@ final class Session implements Caller, Line.Receiver {
 
   private boolean isInTime() {
     Long provenNs = guarantee.provenNs();
-    if (provenNs == null && System.nanoTime() >= openUntilNs) {
+    if (provenNs == null && openingPatience.leftNs() == 0) {
       String message = whyUnreachable(describeAnswers());
       finish(() -> new UnreachableException(message, answers.copy()));
     } else if (provenNs != null && guarantee.untilLostNs() == 0) {

@@ -53,9 +53,14 @@ final class Sessions implements Caller {
     // A session that was lost just before `close` is never replaced. A call after `close` must still get `ClosedException`, and
     // not the error of the lost session.
     if (isClosed && session.isLost()) throw new ClosedException();
-    long leftNs = session.beginOpeningWait(patienceNs);
-    if (session.awaitOpen(wait.atMost(Math.min(wait.limitNs, leftNs)))) return session;
-    if (wait.limitNs >= leftNs) throw session.unreachable(Map.of());
+    Countdown patience = session.beginOpeningWait(patienceNs);
+    long sinceNs = System.nanoTime();
+    long leftNs = wait.limitNs;
+    do {
+      if (session.awaitOpen(wait.atMost(Math.min(leftNs, patience.nextWaitNs())))) return session;
+      if (patience.leftNs() == 0) throw session.unreachable(Map.of());
+      leftNs = wait.limitNs - (System.nanoTime() - sinceNs);
+    } while (leftNs > 0);
     throw new TrancaException(Wait.OVER, session.unreachable(Map.of()).getMessage());
   }
 

@@ -61,7 +61,8 @@ public final class Tranca implements AutoCloseable {
     private String token;
     private Boolean standby;
     private String emergencyGateway;
-    private boolean failsFast;
+    /** Null: the program has not set it. */
+    private Boolean failsFast;
     private Consumer<SessionLostException> onLost;
 
     private Builder(String text) {
@@ -119,7 +120,8 @@ public final class Tranca implements AutoCloseable {
     /**
      * With true, an outage does not fill the application's threads. After one call of a {@link Connector} has waited for the whole
      * {@link #patience} without reaching a leader, calls throw {@link UnreachableException} at once until the cluster answers again.
-     * A failover and a wait for a busy lock are no outage. Default: false.
+     * A failover, a wait for a busy lock and a stall of this process are no outage. With false, each call waits for the whole
+     * patience, which suits a batch job. Default: true.
      */
     public Builder failFast(boolean failsFast) {
       this.failsFast = failsFast;
@@ -168,7 +170,8 @@ public final class Tranca implements AutoCloseable {
       GatewayEndpoint endpoint = emergencyGateway == null ? null : new GatewayEndpoint(emergencyGateway, dialing);
       String namespace = (String) terms.get("namespace");
       Duration limit = patience;
-      Sessions sessions = new Sessions(opener(dialing, ENDLESS_MS), TimeUnit.MILLISECONDS.toNanos(limit.toMillis()), failsFast);
+      long limitNs = TimeUnit.MILLISECONDS.toNanos(limit.toMillis());
+      Sessions sessions = new Sessions(opener(dialing, ENDLESS_MS), limitNs, !Boolean.FALSE.equals(failsFast));
       Map<String, Object> known = Map.of("namespace", namespace, "client", dialing.client, "type", terms.get("installation"));
       EmergencyGateway gateway = endpoint == null ? null : new EmergencyGateway(endpoint, sessions, known);
       return new Connector(sessions, namespace, gateway, session -> new Tranca(session, dialing, namespace, limit));
@@ -177,7 +180,7 @@ public final class Tranca implements AutoCloseable {
     /** Waits until a leader has opened the session. UnreachableException: none was found in time. */
     public Tranca connect() {
       if (emergencyGateway != null) throw new IllegalArgumentException("emergencyGateway: it needs connector(), not connect()");
-      if (failsFast) throw new IllegalArgumentException("failFast: it needs connector(), not connect()");
+      if (Boolean.TRUE.equals(failsFast)) throw new IllegalArgumentException("failFast: it needs connector(), not connect()");
       DialOptions dialing = dialing();
       Session session = opener(dialing, patience.toMillis()).apply(null);
       try {
