@@ -1,3 +1,4 @@
+import { BUNDLE_PARTS, checkOptions } from './known-options.ts'
 import { holdingsOf } from './holding/holdings.ts'
 import { Grant } from './licenses/license.ts'
 import { Lock, type LockOptions } from './locks/lock.ts'
@@ -92,6 +93,12 @@ function onWire(part: BundlePart): WirePart {
   if (part?.op !== 'lock.acquire') return part
   const { reentrant, ...rest } = part
   return reentrant === true ? rest : { ...rest, call: 'handle' }
+}
+
+/** Throws if a part of a bundle has an unknown field. The validation of the request reports any other mistake. */
+export function checkParts(parts: readonly BundlePart[]): void {
+  for (const part of Array.isArray(parts) ? (parts as readonly BundlePart[]) : [])
+    if (Object.hasOwn(BUNDLE_PARTS, part?.op)) checkOptions('bundle', part, BUNDLE_PARTS[part.op])
 }
 
 /**

@@ -1,3 +1,4 @@
+import { ADMIN, CONNECT, checkConnectOptions, SESSION } from './known-options.ts'
 import { Admin, type AdminOptions } from './admin/admin.ts'
 import type { SessionOptions } from './options.ts'
 import type { CallOptions } from './session/caller.ts'
@@ -7,7 +8,7 @@ import { Session } from './session/session.ts'
 /**
  * Opens a session and waits until it is open.
  *
- * @throws RangeError for an option out of range
+ * @throws RangeError for an option that is unknown or out of range
  * @throws DeadlineError after `deadlineMs` (default 30 s), with the last status or error of each node address
  * @throws AbortedError, RefusedError
  */
@@ -18,6 +19,7 @@ export async function connect(options: SessionOptions & CallOptions): Promise<Se
       'emergency: given to connect, expected new Connector({ emergency }), with emergency.database for numbers and locks',
     )
   }
+  checkConnectOptions(options, CONNECT)
   const { signal, deadlineMs = 30_000 } = options
   const session = new Session(options)
   return whenReady(session, session.opened({ signal, deadlineMs }))
@@ -34,6 +36,7 @@ export async function withSession<T>(
   options: SessionOptions & CallOptions,
   work: (session: Session) => Promise<T>,
 ): Promise<T> {
+  checkConnectOptions(options, CONNECT)
   const { deadlineMs = 30_000, signal } = options
   const session = new Session(options)
   const opened = session.opened({ signal, deadlineMs }).catch((error: unknown) => {
@@ -62,6 +65,7 @@ async function whenReady(session: Session, ready: Promise<unknown>): Promise<Ses
  * session is open.
  */
 export function openSession(options: SessionOptions): Session {
+  checkConnectOptions(options, SESSION)
   return new Session(options)
 }
 
@@ -70,5 +74,6 @@ export function openAdmin(
   addresses: string | readonly string[],
   options: Omit<AdminOptions, 'addresses'> = {},
 ): Admin {
+  checkConnectOptions(options, ADMIN)
   return new Admin({ ...options, addresses })
 }

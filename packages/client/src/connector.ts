@@ -1,3 +1,4 @@
+import { CALL, CONNECTOR, WITH_LOCK, checkConnectOptions, checkOptions } from './known-options.ts'
 import { EventEmitter } from 'node:events'
 import type { HandleOf } from './database/drivers.ts'
 import { Numbers, type NumbersOptions } from './database/numbers.ts'
@@ -40,8 +41,9 @@ export interface ConnectorOptions extends SessionOptions {
   readonly patienceMs?: number | undefined
   /**
    * If true, calls fail at once with `unreachable` after one call has waited for `patienceMs` without reaching a leader,
-   * until the cluster answers again. An outage then does not fill the application's workers and database pool. A failover
-   * and a wait for a busy lock are no outage. Default: false.
+   * until the cluster answers again. An outage then does not fill the application's workers and database pool. A failover,
+   * a wait for a busy lock and a stall of this process are no outage. With false, each call waits for `patienceMs`, which
+   * suits a batch job. Default: true.
    */
   readonly failFast?: boolean | undefined
   /**
@@ -79,16 +81,17 @@ export class Connector extends EventEmitter<ConnectorEvents> {
   readonly #callOwners = new CallOwners()
   readonly #emergency: Emergency | undefined
 
-  /** @throws RangeError for an option out of range */
+  /** @throws RangeError for an option that is unknown or out of range */
   constructor(options: ConnectorOptions) {
     super()
     const { emergency } = options
     if (emergency !== undefined && 'fallback' in emergency && emergency.fallback !== undefined)
       throw new RangeError('emergency.fallback: given, expected emergency.database: { pool, sequences }')
+    checkConnectOptions(options, CONNECTOR)
     const { namespace, clock, random, limits } = resolveSessionOptions(options)
     const defaultMs = Math.min(delayMaxMs, 30_000 + (emergency ? emergencyAfterMs(options, emergency) : 0))
     const patienceMs = within('patienceMs', options.patienceMs ?? defaultMs, 0, delayMaxMs)
-    const { failFast = false } = options
+    const { failFast = true } = options
     if (typeof failFast !== 'boolean')
       throw new RangeError(`failFast: ${typeof failFast} given, expected true or false`)
     let outage: OutageDetector | undefined
@@ -162,6 +165,7 @@ export class Connector extends EventEmitter<ConnectorEvents> {
     work: (lock: TaskLock) => T | Promise<T>,
     options: WithLockOptions = {},
   ): Promise<T> {
+    checkOptions('lock.acquire', options, WITH_LOCK)
     const asker = { caller: this.#caller, owner: this.#callOwners.next(options.user), isSingleUse: true }
     return runBlock(asker, names, work, options)
   }
@@ -194,6 +198,7 @@ export class Connector extends EventEmitter<ConnectorEvents> {
    * from the option `database.sequences` in all programs, because they would bind it again.
    */
   async unbind(name: string, options: CallOptions = {}): Promise<void> {
+    checkOptions('unbind', options, CALL)
     if (this.#emergency !== undefined) return this.#emergency.unbind(name, options)
     throw new TrancaError('invalid', 'emergency: undefined: expected { database }')
   }
@@ -210,7 +215,8 @@ export class Connector extends EventEmitter<ConnectorEvents> {
    * @throws TrancaError `unreachable` if no session opens within `patienceMs`; RefusedError if the cluster refuses this
    *   program
    */
-  session(options: CallOptions = {}): Promise<Session> {
+  async session(options: CallOptions = {}): Promise<Session> {
+    checkOptions(session.open, options, CALL)
     return this.#caller.withSession('session.open', options, (session) => session.opened())
   }
 

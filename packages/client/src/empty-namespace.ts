@@ -3,7 +3,7 @@ import { randomUUID } from 'node:crypto'
 import type { Socket } from 'node:net'
 import { createInterface } from 'node:readline'
 import { TrancaError } from './errors.ts'
-import { checkOptions } from './session/call-options.ts'
+import { checkOptions, EMPTY_NAMESPACE } from './known-options.ts'
 
 const COMMAND = 'tranca dev --temporary'
 /**
@@ -68,7 +68,7 @@ export async function emptyNamespace(options?: EmptyNamespaceOptions): Promise<o
     shared ??= startMember()
     return { addresses: [...(await shared).addresses], namespace }
   }
-  checkOptions('emptyNamespace', options, '{ products, date }')
+  checkOptions('emptyNamespace', options, EMPTY_NAMESPACE)
   if (ownMemberCount >= OWN_MEMBERS_MAX) {
     const expected = `at most ${OWN_MEMBERS_MAX}: close each at the end of its test`
     throw new TrancaError(
@@ -87,7 +87,9 @@ export async function emptyNamespace(options?: EmptyNamespaceOptions): Promise<o
     const { addresses, set } = await starting
     await set(options)
     const setDate = (date: string) => set({ date: String(date) })
-    return { addresses, namespace, setDate, close, [Symbol.asyncDispose]: close } satisfies TestNamespace
+    const test: TestNamespace = { addresses, namespace, setDate, close, [Symbol.asyncDispose]: close }
+    // The object is passed to a connector, which would refuse enumerable methods as unknown options.
+    return Object.defineProperties(test, { setDate: { enumerable: false }, close: { enumerable: false } })
   } catch (error) {
     await close()
     throw error

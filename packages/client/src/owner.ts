@@ -1,4 +1,5 @@
-import { type Bundle, type BundlePart, takeBundle, withDistinctLocks } from './bundle.ts'
+import { BLOCK, BORROW, CALL, CHAIN, LEASE, LICENSE, LOCK, SEMAPHORE, SEQUENCE, checkOptions } from './known-options.ts'
+import { type Bundle, type BundlePart, checkParts, takeBundle, withDistinctLocks } from './bundle.ts'
 import { RefusedError } from './errors.ts'
 import { holdingsOf } from './holding/holdings.ts'
 import { whileHeld } from './holding/while-held.ts'
@@ -39,7 +40,8 @@ export class Owner {
    *   `detail.holders`
    * @throws AbortedError, DeadlineError, SessionLostError
    */
-  lock(names: string | readonly string[], options: LockOptions = {}): Promise<Lock> {
+  async lock(names: string | readonly string[], options: LockOptions = {}): Promise<Lock> {
+    checkOptions('lock.acquire', options, LOCK)
     return takeHandle({ caller: this.#caller, owner: this.name }, names, options)
   }
 
@@ -48,6 +50,7 @@ export class Owner {
    * session died (`lockDelay`). To find out which owner holds it, call `lock(name, { waitMs: 0 })` and read the error.
    */
   async tryLock(names: string | readonly string[], options: LockOptions = {}): Promise<Lock | undefined> {
+    checkOptions('lock.acquire', options, LOCK)
     try {
       return await this.lock(names, { ...options, waitMs: 0 })
     } catch (error) {
@@ -63,11 +66,12 @@ export class Owner {
    *
    * @throws TrancaError `lockInTransaction` inside `numbers.transaction`
    */
-  withLock<T>(
+  async withLock<T>(
     names: string | readonly string[],
     work: (lock: Lock) => T | Promise<T>,
     options: BlockOptions = {},
   ): Promise<T> {
+    checkOptions('lock.acquire', options, BLOCK)
     return runBlock({ caller: this.#caller, owner: this.name }, names, work, options)
   }
 
@@ -90,6 +94,7 @@ export class Owner {
     options: SequenceTerms & Pick<LockOptions, 'waitMs' | 'signal' | 'within'>,
     work: (number: Reservation) => Promise<string>,
   ): Promise<Reservation> {
+    checkOptions('chain', options, CHAIN)
     const { company = '', branch = '', waitMs, signal, within } = options
     const wait = { ...(waitMs !== undefined && { waitMs }), ...(signal !== undefined && { signal }) }
     // The lock guards the chain in the cluster, and no rows, so it is also right inside a transaction.
@@ -97,7 +102,7 @@ export class Owner {
     return this.withLock(
       `sequence ${name}`,
       async () => {
-        const number = await this.sequence(name, options).reserve()
+        const number = await new Sequence(this.#caller, this.name, name, options).reserve()
         let hash: string
         try {
           hash = await work(number)
@@ -124,7 +129,8 @@ export class Owner {
    *   `earliestFreeMs`.
    * @throws AbortedError, DeadlineError, SessionLostError
    */
-  license(wanted: Wanted, options: LicenseOptions = {}): Promise<Grant> {
+  async license(wanted: Wanted, options: LicenseOptions = {}): Promise<Grant> {
+    checkOptions('license.checkout', options, LICENSE)
     const request = checkoutOf(this.name, wanted, options)
     return hold(this.#caller, request, options, (result, session) => new Grant(session, this.name, result))
   }
@@ -157,11 +163,12 @@ export class Owner {
    *
    * @throws the errors of {@link license}, once `work` has ended
    */
-  besideLicense<T>(
+  async besideLicense<T>(
     wanted: Wanted,
     work: (licensed: Promise<Grant>) => T | Promise<T>,
     options: LicenseOptions = {},
   ): Promise<T> {
+    checkOptions('license.checkout', options, LICENSE)
     const { signal: outer } = options
     return besideLicense((unwanted) => {
       if (outer === undefined) return this.license(wanted, { ...options, signal: unwanted })
@@ -176,7 +183,8 @@ export class Owner {
    *
    * @throws RefusedError `exhausted` if no unit is free, or another cause for refusing a license
    */
-  lease(product: number, max = 0, options: CallOptions & { readonly host?: string } = {}): Promise<Lease> {
+  async lease(product: number, max = 0, options: CallOptions & { readonly host?: string } = {}): Promise<Lease> {
+    checkOptions('license.lease', options, LEASE)
     return hold(
       this.#caller,
       { op: 'license.lease', owner: this.name, product, max, host: options.host ?? '' },
@@ -199,7 +207,8 @@ export class Owner {
    * @throws RefusedError `exhausted` or another cause for refusing a license, `borrowExceeded` (a rule allows no more
    *   borrowed units), `noBorrowKey` (the cluster has no key to sign the token with)
    */
-  borrow(product: number, options: BorrowOptions): Promise<Borrowed> {
+  async borrow(product: number, options: BorrowOptions): Promise<Borrowed> {
+    checkOptions('license.borrow', options, BORROW)
     return borrowUnit(this.#caller, this.name, product, options)
   }
 
@@ -217,7 +226,9 @@ export class Owner {
    *
    * @throws RefusedError with the cause of the refused part; `detail.part` is the index of that part
    */
-  bundle<const P extends readonly BundlePart[]>(parts: P, options: CallOptions = {}): Promise<Bundle<P>> {
+  async bundle<const P extends readonly BundlePart[]>(parts: P, options: CallOptions = {}): Promise<Bundle<P>> {
+    checkOptions('bundle', options, CALL)
+    checkParts(parts)
     const distinct = withDistinctLocks(parts)
     return inSession(this.#caller, 'bundle', options, (session, rest) =>
       takeBundle(session, this.name, distinct, rest),
@@ -225,10 +236,12 @@ export class Owner {
   }
 
   semaphore(name: string, options: { readonly total?: number } = {}): Semaphore {
+    checkOptions('semaphore', options, SEMAPHORE)
     return new Semaphore(this.#caller, this.name, name, options.total)
   }
 
   sequence(name: string, options: SequenceTerms = {}): Sequence {
+    checkOptions('sequence', options, SEQUENCE)
     return new Sequence(this.#caller, this.name, name, options)
   }
 
@@ -239,6 +252,7 @@ export class Owner {
    * @throws RefusedError `codesExceeded` and others
    */
   async reserveCode(code: string, options: CallOptions = {}): Promise<boolean> {
+    checkOptions('code.reserve', options, CALL)
     try {
       const result = await this.#caller.call({ op: 'code.reserve', owner: this.name, code }, options)
       return result.reserved
@@ -254,7 +268,8 @@ export class Owner {
    *
    * @throws RefusedError `codeHeld`, `codesExceeded`
    */
-  holdCode(code: string, options: CallOptions = {}): Promise<Code> {
+  async holdCode(code: string, options: CallOptions = {}): Promise<Code> {
+    checkOptions('code.reserve', options, CALL)
     return inSession(this.#caller, 'code.reserve', options, (session, rest) =>
       takeCode(session, this.name, code, rest),
     )
@@ -264,7 +279,8 @@ export class Owner {
    * Releases a reserved record code, like the ERP's `Leave1Code`. Returns false, and changes nothing, if this owner did
    * not have the code.
    */
-  releaseCode(code: string, options: CallOptions = {}): Promise<boolean> {
+  async releaseCode(code: string, options: CallOptions = {}): Promise<boolean> {
+    checkOptions('code.release', options, CALL)
     return this.#caller.call(
       { op: 'code.release', owner: this.name, code },
       options,
@@ -276,7 +292,8 @@ export class Owner {
    * Releases all record codes that this owner has reserved, like the ERP's `FreeUsedCode`. Returns the number of
    * released codes.
    */
-  releaseCodes(options: CallOptions = {}): Promise<number> {
+  async releaseCodes(options: CallOptions = {}): Promise<number> {
+    checkOptions('code.releaseAll', options, CALL)
     return this.#caller.call(
       { op: 'code.releaseAll', owner: this.name },
       options,
@@ -288,7 +305,8 @@ export class Owner {
    * Releases everything that this owner holds, and cancels all its waiting requests, in one step. The waiting requests
    * are refused with `canceled`.
    */
-  release(options: CallOptions = {}): Promise<number> {
+  async release(options: CallOptions = {}): Promise<number> {
+    checkOptions('owner.release', options, CALL)
     const request = { op: 'owner.release', owner: this.name } as const
     const holdings = holdingsOf(this.#caller)
     return this.#caller.call(request, options, ({ released }) => {

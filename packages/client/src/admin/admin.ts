@@ -1,3 +1,4 @@
+import { WATCH, checkOptions } from '../known-options.ts'
 import type { AdminName, CommandName, LocalName, ReadName, ServerEvent } from '@tranca/protocol'
 import {
   AbortedError,
@@ -303,6 +304,7 @@ export class Admin {
    * @throws InvalidRequestError for options that the protocol does not allow
    */
   watch(options: WatchOptions): Watch {
+    checkOptions('watch', options, WATCH)
     if (this.#closed !== undefined) throw this.#closed
     const trouble =
       checkCallOptions('watch.start', options) ?? refusalOfOldMember(this.#search.leader, 'watch.start')

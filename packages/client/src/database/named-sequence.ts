@@ -1,6 +1,6 @@
+import { CALL, checkOptions, DRAW } from '../known-options.ts'
 import { RefusedError } from '../errors.ts'
 import { type Reservation, Sequence, type SequenceTerms } from '../numbers/sequence.ts'
-import { checkOptions } from '../session/call-options.ts'
 import type { Caller, CallOptions } from '../session/caller.ts'
 
 /**
@@ -17,8 +17,8 @@ export interface DrawOptions extends SequenceTerms, CallOptions {}
 
 /** Returns the `Sequence` object to draw a number from. `given` is either that object or the name of the sequence. */
 export function sequenceOf(caller: Caller, given: Sequence | string, options: DrawOptions): Sequence {
+  checkOptions('draw', options, typeof given === 'string' ? DRAW : CALL)
   if (typeof given !== 'string') return given
-  checkOptions('draw', options, '{ company, branch }')
   return new (options.spec === undefined ? DefaultSequence : Sequence)(caller, OWNER, given, options)
 }
 

@@ -1,3 +1,4 @@
+import { checkOptions, NUMBERS, SCOPE } from '../known-options.ts'
 import { TrancaError } from '../errors.ts'
 import type { NameScope } from '../locks/scoped-name.ts'
 import type { Reservation, Sequence, SequenceNumber } from '../numbers/sequence.ts'
@@ -171,8 +172,10 @@ export class Numbers<Handle = unknown> {
   static async open<Handle>(
     ports: NumbersPorts,
     database: NumbersOptions | object,
-    { onError }: Pick<NumbersOptions, 'onError'> = (database ?? {}) as NumbersOptions,
+    options?: Pick<NumbersOptions, 'onError'>,
   ): Promise<Numbers<Handle>> {
+    if (options !== undefined) checkOptions('numbers', options, NUMBERS)
+    const { onError } = options ?? ((database ?? {}) as NumbersOptions)
     const source = new Source(database, 'query')
     const check = new TableCheck({ caller: inBackground(ports.caller), clock: ports.clock })
     const parts = { check, random: ports.random, onError: safeErrorHandler(onError) }
@@ -232,6 +235,7 @@ export class Numbers<Handle = unknown> {
       return requireAwaitMany(transaction.step('draw', step))
     }
     const lock: Draws['lock'] = async (name, scope = {}) => {
+      checkOptions('draw.lock', scope, SCOPE)
       if (emergency !== undefined)
         return transaction.step('lock', () => emergency.lock(transaction, name, scope))
       throw new TrancaError(
@@ -450,7 +454,7 @@ export class Numbers<Handle = unknown> {
    */
   async #draw(
     sequence: Sequence,
-    options: CallOptions,
+    { signal, deadlineMs }: CallOptions,
     use: (row: NumberRow) => Promise<boolean>,
     onUnused: (number: Reservation) => void,
   ): Promise<Reservation> {
@@ -458,7 +462,7 @@ export class Numbers<Handle = unknown> {
     const returned = this.#queue.whenReturned(sequence)
     if (returned !== undefined) await returned
     for (let skips = 0; skips < SKIPS_MAX; skips += 1) {
-      const number = await sequence.reserve({ ...options, ttlMs: TTL_MS, database: this.#table.id })
+      const number = await sequence.reserve({ signal, deadlineMs, ttlMs: TTL_MS, database: this.#table.id })
       const isUsed = await use(rowOf(number)).catch((error: unknown) => {
         if (isWriteRefused(error)) return this.#failRefused(number, error)
         onUnused(number)

@@ -1,3 +1,4 @@
+import { CALL, LICENSE, checkOptions } from '../known-options.ts'
 import type { Bundle, BundlePart } from '../bundle.ts'
 import { RefusedError, SessionLostError } from '../errors.ts'
 import { isRevocation } from '../holding/loss.ts'
@@ -23,6 +24,7 @@ export class EmergencyOwner extends Owner {
   }
 
   override async license(wanted: Wanted, options: LicenseOptions = {}): Promise<Grant> {
+    checkOptions('license.checkout', options, LICENSE)
     if (options.mode === 'query') return super.license(wanted, options)
     // Validate the request even if the license is granted locally, because the same check-out is sent to the cluster
     // after the emergency.
@@ -67,6 +69,7 @@ export class EmergencyOwner extends Owner {
   }
 
   override async release(options: CallOptions = {}): Promise<number> {
+    checkOptions('owner.release', options, CALL)
     const own = [...this.#emergency.grants].filter(({ owner }) => owner === this.name)
     // The owner's licenses that have no grant in the cluster at the moment. They are ended first, so that they are not
     // checked out again when the cluster returns. The owner's other licenses end when the release request is sent.

@@ -1,3 +1,4 @@
+import { CALL, checkOptions } from '../known-options.ts'
 import { RefusedError } from '../errors.ts'
 import type { Caller, CallOptions } from '../session/caller.ts'
 
@@ -48,7 +49,8 @@ export class Borrowed {
    *
    * @throws RefusedError `unknownBorrow` if the unit was already returned, or the borrowing has expired
    */
-  return(options: CallOptions = {}): Promise<void> {
+  async return(options: CallOptions = {}): Promise<void> {
+    checkOptions('license.returnBorrowed', options, CALL)
     return this.#caller.call({ op: 'license.returnBorrowed', borrow: this.borrow }, options, () => undefined)
   }
 }

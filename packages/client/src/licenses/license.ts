@@ -1,3 +1,4 @@
+import { CALL, checkOptions } from '../known-options.ts'
 import { Ending } from '../holding/ending.ts'
 import { Held } from '../holding/held.ts'
 import type { Holding } from '../holding/holding.ts'
@@ -148,7 +149,8 @@ class HeldUnits extends Held {
    *
    * @throws RefusedError `unknownGrant` if an administrator or a timeout has already ended the grant, SessionLostError
    */
-  release(options: CallOptions = {}): Promise<Returned> {
+  async release(options: CallOptions = {}): Promise<Returned> {
+    checkOptions('license.checkin', options, CALL)
     this.#holding.giveBack()
     const released = this.#ending.once(() =>
       this.#caller.call(
@@ -175,7 +177,8 @@ class HeldUnits extends Held {
   }
 
   /** Reports to the cluster that the license is still in use, which restarts its idle timeout (`idleMs`). */
-  renew(options: CallOptions = {}): Promise<void> {
+  async renew(options: CallOptions = {}): Promise<void> {
+    checkOptions('license.renew', options, CALL)
     return this.#caller.call(
       { op: 'license.renew', owner: this.owner, grant: this.grant },
       options,
@@ -247,7 +250,8 @@ export class Lease extends HeldUnits {
    *
    * @throws RefusedError `exhausted` when all units of the lease are handed out
    */
-  take(holder: string, options: CallOptions = {}): Promise<LeaseUse> {
+  async take(holder: string, options: CallOptions = {}): Promise<LeaseUse> {
+    checkOptions('license.leaseTake', options, CALL)
     return this.#caller.call(
       { op: 'license.leaseTake', owner: this.owner, grant: this.grant, holder },
       options,
@@ -256,7 +260,8 @@ export class Lease extends HeldUnits {
   }
 
   /** Takes the license unit back from a holder, so that the unit is free within the lease again. */
-  give(holder: string, options: CallOptions = {}): Promise<LeaseUse> {
+  async give(holder: string, options: CallOptions = {}): Promise<LeaseUse> {
+    checkOptions('license.leaseGive', options, CALL)
     return this.#caller.call(
       { op: 'license.leaseGive', owner: this.owner, grant: this.grant, holder },
       options,

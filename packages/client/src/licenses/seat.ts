@@ -1,3 +1,4 @@
+import { CALL, SEAT, checkOptions } from '../known-options.ts'
 import type { Emergency } from '../emergency/emergency.ts'
 import { checkEncodable, type RequestOf, type ResultOf } from '../operations.ts'
 import { checkCallOptions } from '../session/call-options.ts'
@@ -54,6 +55,7 @@ export class Seat {
   readonly #about: LicenseAbout | undefined
 
   constructor(caller: Caller, emergency: Emergency | undefined, wanted: Wanted, options: SeatOptions) {
+    checkOptions('seat', options ?? {}, SEAT)
     const { user, group = '', company = '', host = '', about } = options ?? {}
     const module = typeof wanted === 'object' ? wanted?.module : undefined
     this.#caller = caller
@@ -104,6 +106,7 @@ export class Seat {
     options: CallOptions,
     locally: (emergency: Emergency) => ResultOf<R['op']>,
   ): Promise<ResultOf<R['op']>> {
+    checkOptions(request.op, options, CALL)
     checkEncodable(request)
     const trouble = checkCallOptions(request.op, options)
     if (trouble !== undefined) throw trouble

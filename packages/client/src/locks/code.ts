@@ -1,3 +1,4 @@
+import { CALL, checkOptions } from '../known-options.ts'
 import { RefusedError } from '../errors.ts'
 import { Ending } from '../holding/ending.ts'
 import { Held } from '../holding/held.ts'
@@ -57,7 +58,8 @@ export class Code extends Held {
    *
    * @throws RefusedError `notHolder` if the reservation was lost, SessionLostError
    */
-  release(options: CallOptions = {}): Promise<void> {
+  async release(options: CallOptions = {}): Promise<void> {
+    checkOptions('code.release', options, CALL)
     const { owner, code } = this
     const released = this.#ending.once(async () => {
       const holdings = holdingsOf(this.#caller)

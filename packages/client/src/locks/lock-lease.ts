@@ -1,3 +1,4 @@
+import { CALL, checkOptions, LOCK_LEASE, WAIT } from '../known-options.ts'
 import { createHash } from 'node:crypto'
 import { limits } from '@tranca/protocol'
 import { InvalidRequestError, RefusedError } from '../errors.ts'
@@ -11,7 +12,7 @@ import {
 } from '../operations.ts'
 import type { Clock } from '../runtime/clock.ts'
 import type { Random } from '../runtime/random.ts'
-import { checkCallOptions, checkOptions, withNormalizedWait } from '../session/call-options.ts'
+import { checkCallOptions, withNormalizedWait } from '../session/call-options.ts'
 import type { Caller, CallOptions } from '../session/caller.ts'
 import { listOfNames } from './scoped-name.ts'
 
@@ -78,7 +79,7 @@ export class LockLease {
     names: string | readonly string[],
     options: LockLeaseOptions = {},
   ) {
-    checkOptions('lock.lease', options, '{ key }')
+    checkOptions('lock.lease', options, LOCK_LEASE)
     const { key = randomKey(random) } = options
     if (typeof key !== 'string' || key === '') {
       const detail = { field: 'key', value: key === '' ? 'an empty text' : typeof key, expected: 'a text' }
@@ -115,7 +116,7 @@ export class LockLease {
    * @throws RefusedError `held`, `timeout`, `lockDelay`
    */
   async acquire(durationMs: number, given: AcquireLeaseOptions = {}): Promise<void> {
-    checkOptions('lock.acquire', given, '{ waitMs }')
+    checkOptions('lock.acquire', given, WAIT)
     const { waitMs = 0, ...options } = given
     const lease = this.#leaseOf(durationMs)
     const optionsLeft = this.#countDown('lock.acquire', options)
@@ -258,7 +259,7 @@ export class LockLease {
    * step, with the time that remains of the call's deadline.
    */
   #countDown(operation: string, options: CallOptions): () => CallOptions {
-    checkOptions(operation, options, '{ signal }')
+    checkOptions(operation, options, CALL)
     const trouble = checkCallOptions(operation, options)
     if (trouble !== undefined) throw trouble
     const { signal, deadlineMs } = options

@@ -1,3 +1,4 @@
+import { CALL, checkOptions } from '../known-options.ts'
 import { InvalidRequestError, RefusedError } from '../errors.ts'
 import { Ending } from '../holding/ending.ts'
 import { Held } from '../holding/held.ts'
@@ -165,7 +166,8 @@ export class Lock extends Held {
    *
    * @throws RefusedError `notHolder`, SessionLostError
    */
-  downgrade(options: CallOptions = {}): Promise<void> {
+  async downgrade(options: CallOptions = {}): Promise<void> {
+    checkOptions('lock.downgrade', options, CALL)
     const { owner, token, names: own } = this.#grant
     if (own.length === 0) return Promise.resolve()
     // Refuse to downgrade a lock that was already released. If the owner has acquired the same lock more than once
@@ -198,7 +200,8 @@ export class Lock extends Held {
    *
    * @throws RefusedError `notHolder`, SessionLostError
    */
-  release(options: CallOptions = {}): Promise<void> {
+  async release(options: CallOptions = {}): Promise<void> {
+    checkOptions('lock.release', options, CALL)
     const released = this.#ending.once(() => {
       // A release that is repeated after an error has already ended its uses.
       const uses = this.#isOpen ? 1 : 0

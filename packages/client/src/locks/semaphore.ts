@@ -1,3 +1,4 @@
+import { CALL, WAIT, checkOptions } from '../known-options.ts'
 import { Ending } from '../holding/ending.ts'
 import { Held } from '../holding/held.ts'
 import type { Holding } from '../holding/holding.ts'
@@ -38,7 +39,8 @@ export class Permits extends Held {
    *
    * @throws RefusedError `notHolder` if the permits were lost, SessionLostError
    */
-  release(options: CallOptions = {}): Promise<void> {
+  async release(options: CallOptions = {}): Promise<void> {
+    checkOptions('semaphore.release', options, CALL)
     const released = this.#ending.once(() => {
       const { error } = this.#holding
       if (error !== undefined) return Promise.reject(refusalOfLost('semaphore.release', error))
@@ -86,7 +88,8 @@ export class Semaphore {
    *
    * @throws RefusedError `noPermits`, `timeout`, `unknownSemaphore`, `permitsExceedTotal`, `deadlock`
    */
-  acquire(count = 1, options: AcquireOptions = {}): Promise<Permits> {
+  async acquire(count = 1, options: AcquireOptions = {}): Promise<Permits> {
+    checkOptions('semaphore.acquire', options, WAIT)
     const total = this.#total
     return hold(
       this.#caller,
@@ -107,7 +110,8 @@ export class Semaphore {
    * Sets the semaphore's total number of permits, and makes the semaphore permanent. If more permits than the new total
    * are in use, no permits are granted until enough have been released.
    */
-  set(total: number, options: CallOptions = {}): Promise<{ total: number; used: number }> {
+  async set(total: number, options: CallOptions = {}): Promise<{ total: number; used: number }> {
+    checkOptions('semaphore.set', options, CALL)
     return this.#caller.call({ op: 'semaphore.set', name: this.name, total }, options)
   }
 
@@ -115,7 +119,8 @@ export class Semaphore {
    * Deletes a permanent semaphore as soon as it has no holder and no waiting request. Returns false if the semaphore
    * does not exist or was not permanent.
    */
-  delete(options: CallOptions = {}): Promise<boolean> {
+  async delete(options: CallOptions = {}): Promise<boolean> {
+    checkOptions('semaphore.delete', options, CALL)
     return this.#caller.call({ op: 'semaphore.delete', name: this.name }, options, (result) => result.deleted)
   }
 }

@@ -1,3 +1,4 @@
+import { CALL, RESERVE, ROLLBACK, SEQUENCE, checkOptions } from '../known-options.ts'
 import { limits, withoutBlankEnds } from '@tranca/protocol'
 import { pagesOf, type Reader } from '../admin/lists.ts'
 import { Ending } from '../holding/ending.ts'
@@ -134,7 +135,8 @@ export class Reservation extends Held implements SequenceNumber {
    * @param document the key of the document, which may be needed later to find out whether the document was accepted
    * @throws RefusedError `reservationLost`: another client may already have the number, so do not send the document
    */
-  depart(document = '', options: CallOptions = {}): Promise<void> {
+  async depart(document = '', options: CallOptions = {}): Promise<void> {
+    checkOptions('sequence.depart', options, CALL)
     this.#holding?.giveBack()
     return this.#caller.call({ op: 'sequence.depart', ...this.#number(), document }, options, () => undefined)
   }
@@ -177,7 +179,7 @@ export class Reservation extends Held implements SequenceNumber {
    * @param options.database the id of the database that has recorded the reservation as aborted
    * @throws RefusedError `inDoubt` if the required evidence is missing
    */
-  rollback(
+  async rollback(
     options: CallOptions & {
       readonly evidence?: string
       readonly database?: number
@@ -189,6 +191,7 @@ export class Reservation extends Held implements SequenceNumber {
       readonly cause?: 'numberStored' | 'keyViolated' | 'other'
     } = {},
   ): Promise<void> {
+    checkOptions('sequence.rollback', options, ROLLBACK)
     const { evidence, database, cause } = options
     const why = { ...(evidence !== undefined && { evidence }), ...(database !== undefined && { database }) }
     return this.#end({ op: 'sequence.rollback', ...this.#number(), ...why, ...(cause && { cause }) })
@@ -292,7 +295,8 @@ export class Sequence {
    * Takes the next number of a `fast` sequence (one that allows gaps). The number cannot be returned. For a gapless
    * sequence, use {@link reserve} and then confirm the number.
    */
-  next(options: CallOptions = {}): Promise<SequenceNumber> {
+  async next(options: CallOptions = {}): Promise<SequenceNumber> {
+    checkOptions('sequence.next', options, CALL)
     return this.#caller.call(
       { op: 'sequence.next', ...this.#commandFields, count: 1, ...this.#creationFields },
       options,
@@ -301,7 +305,8 @@ export class Sequence {
   }
 
   /** Takes the next `count` numbers of a `fast` sequence (one that allows gaps) in one step. */
-  block(count: number, options: CallOptions = {}): Promise<ResultOf<'sequence.next'>> {
+  async block(count: number, options: CallOptions = {}): Promise<ResultOf<'sequence.next'>> {
+    checkOptions('sequence.next', options, CALL)
     return this.#caller.call(
       { op: 'sequence.next', ...this.#commandFields, count, ...this.#creationFields },
       options,
@@ -312,7 +317,8 @@ export class Sequence {
    * Reserves a number of a gapless sequence. You must then confirm the number or roll it back. Numbers that were rolled
    * back are issued again before new ones.
    */
-  reserve(options: Terms = {}): Promise<Reservation> {
+  async reserve(options: Terms = {}): Promise<Reservation> {
+    checkOptions('sequence.reserve', options, RESERVE)
     return this.#caller.call(
       this.#reserving(options),
       options,
@@ -358,6 +364,7 @@ export class Sequence {
    * has each number, and then confirm the number or roll it back.
    */
   async inDoubt(options: CallOptions = {}): Promise<NumberInDoubt[]> {
+    checkOptions('sequence.inDoubt', options, CALL)
     const { company, branch, period } = this.scope
     const found: NumberInDoubt[] = []
     const reader = { request: (page: RequestOf<'sequence.inDoubt'>) => this.#caller.call(page, options) }
@@ -381,7 +388,8 @@ export class Sequence {
    * Returns the state of one number of the sequence, including who has it and since when, as far as the cluster still
    * stores this.
    */
-  lookup(value: string, options: CallOptions = {}): Promise<ResultOf<'sequence.lookup'>> {
+  async lookup(value: string, options: CallOptions = {}): Promise<ResultOf<'sequence.lookup'>> {
+    checkOptions('sequence.lookup', options, CALL)
     return this.#caller.call({ op: 'sequence.lookup', ...this.#readFields, value }, options)
   }
 
@@ -389,11 +397,12 @@ export class Sequence {
    * Advances the counter if necessary, so that the next number is larger than `value`. The skipped numbers are stored
    * as one gap record.
    */
-  ensureAtLeast(
+  async ensureAtLeast(
     value: string,
     reason: string,
     options: CallOptions = {},
   ): Promise<ResultOf<'sequence.ensureAtLeast'>> {
+    checkOptions('sequence.ensureAtLeast', options, CALL)
     const { spec } = this.#creationFields
     return this.#caller.call(
       {
@@ -411,7 +420,8 @@ export class Sequence {
    * Advances the counter like {@link ensureAtLeast}, but is refused with `backwards` if the counter has already passed
    * `value`, unless that number is free or still reserved.
    */
-  set(value: string, reason: string, options: CallOptions = {}): Promise<ResultOf<'sequence.set'>> {
+  async set(value: string, reason: string, options: CallOptions = {}): Promise<ResultOf<'sequence.set'>> {
+    checkOptions('sequence.set', options, CALL)
     const { spec } = this.#creationFields
     return this.#caller.call(
       { op: 'sequence.set', ...this.#commandFields, value, ...(spec === undefined ? {} : { spec }), reason },
@@ -423,7 +433,8 @@ export class Sequence {
    * Declares the free numbers from `from` to `to` as a gap, so that they are never issued. Returns how many numbers
    * were removed. `reason` must have 15 to 255 characters.
    */
-  gap(from: string, to: string, reason: string, options: CallOptions = {}): Promise<number> {
+  async gap(from: string, to: string, reason: string, options: CallOptions = {}): Promise<number> {
+    checkOptions('sequence.gap', options, CALL)
     return this.#caller.call(
       { op: 'sequence.gap', ...this.#commandFields, from, to, reason },
       options,
@@ -435,7 +446,9 @@ export class Sequence {
    * Creates the sequence with the given definition, and returns true if it did not exist before. Repeating the same
    * definition is harmless.
    */
-  define(spec: Partial<SequenceSpec>, options: CallOptions = {}): Promise<boolean> {
+  async define(spec: Partial<SequenceSpec>, options: CallOptions = {}): Promise<boolean> {
+    checkOptions('sequence.define', { spec }, SEQUENCE)
+    checkOptions('sequence.define', options, CALL)
     return this.#caller.call(
       { op: 'sequence.define', name: this.name, spec: withDefaults(spec) },
       options,
@@ -446,7 +459,8 @@ export class Sequence {
   /**
    * Returns the state of the sequence's counter: the last and the next value, and the free and the reserved numbers.
    */
-  get(options: CallOptions = {}): Promise<ResultOf<'sequence.get'>> {
+  async get(options: CallOptions = {}): Promise<ResultOf<'sequence.get'>> {
+    checkOptions('sequence.get', options, CALL)
     return this.#caller.call({ op: 'sequence.get', ...this.#readFields }, options)
   }
 }

@@ -24,20 +24,6 @@ export function checkCallOptions(
 }
 
 /**
- * Throws unless `options` is an options object. If a caller passes a string, a number or an AbortSignal in its place,
- * the value would otherwise be ignored silently. The error message never includes a passed string, because the string
- * may be the secret key of a lock lease.
- */
-export function checkOptions(operation: string, options: unknown, example: string): void {
-  const isObject = typeof options === 'object' && options !== null
-  if (isObject && !Array.isArray(options) && !(options instanceof AbortSignal)) return
-  const kind = Array.isArray(options) ? 'a list' : isObject ? 'an AbortSignal' : 'a text'
-  const value = isObject || typeof options === 'string' ? kind : String(options)
-  const detail = { field: 'options', value, expected: `an object such as ${example}` }
-  throw new InvalidRequestError(operation, `options: ${value} given, expected ${detail.expected}`, { detail })
-}
-
-/**
  * Returns the request with `waitMs` rounded up, and with a negative `waitMs` changed to 0. A wait that is computed from
  * a deadline is negative once the deadline has passed. The value -1 is kept, because in the protocol it means an
  * unlimited wait.
