@@ -288,7 +288,7 @@ export class Ledger extends LedgerQueries {
   #leaseOver(lease: OwnerLease): void {
     const { sessions } = this.#state
     const session = sessions.table.get(lease.session)!
-    releaseOwner(this.#state, session, lease.owner)
+    releaseOwner(this.#state, session, lease.owner, 'gone')
     closeKeeperIfEmpty(sessions, session)
   }
 

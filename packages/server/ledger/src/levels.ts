@@ -12,3 +12,9 @@ export const NO_HASH_ESCROW_LEVEL = 10
  * follows hints.
  */
 export const CALL_LOCKS_LEVEL = 10
+
+/**
+ * From this feature level on, draws that look like a slip are refused (`sequence/slips.ts`), a prefix can name the company
+ * and branch, a seed of zero means the start, and the fields `omitted`, `doubts` and `lacksOffset` count.
+ */
+export const NUMBER_GUARDS_LEVEL = 10

@@ -1,5 +1,5 @@
 import { featureLevel } from '@tranca/protocol'
-import { prefixOf, splitPeriodPrefix } from '@tranca/protocol/internal'
+import { prefixOfPeriod, splitPeriodPrefix } from '@tranca/protocol/internal'
 import t from 'tap'
 import type { SequenceSpec } from '../src/contract.ts'
 import { GAPLESS, granted, outcome, SCOPE, World } from './kit.ts'
@@ -95,7 +95,7 @@ t.test('a text gives back its period', async (t) => {
     '{year}-{month}-{year}$&',
   ]) {
     const spec = { prefix, hasPeriodPrefix: true }
-    t.strictSame(splitPeriodPrefix(spec, `${prefixOf(spec, '2025-09')}0012`), {
+    t.strictSame(splitPeriodPrefix(spec, `${prefixOfPeriod(spec, '2025-09')}0012`), {
       period: '2025-09',
       rest: '0012',
     })

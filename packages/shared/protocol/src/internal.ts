@@ -4,7 +4,16 @@ export { counterLabel, readablePart } from './counter-key.ts'
 export { advance, countAfter, countBetween, reaches, valueWithAfter } from './digit-arithmetic.ts'
 export { encodeMark, markIn } from './frames/mark.ts'
 export { isNearEnd } from './near-end.ts'
-export { hasShortYear, namesPeriod, periodPartsIn, prefixOf, splitPeriodPrefix } from './number-prefix.ts'
+export {
+  hasShortYear,
+  namesPeriod,
+  periodPartsIn,
+  prefixOf,
+  prefixOfPeriod,
+  scopePartsIn,
+  splitPeriodPrefix,
+  withScope,
+} from './number-prefix.ts'
 export { DETAIL_SIZE_MAX } from './operations/history-shapes.ts'
 export { endsBefore, fitsPattern } from './removal.ts'
 export {

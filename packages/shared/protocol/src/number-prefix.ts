@@ -1,13 +1,20 @@
-// The prefix of a sequence may have placeholders for the number's period, as in `INV/{year}/`. The ledger and the
+// The prefix of a sequence may have placeholders for the number's period, company and branch, as in `INV/{year}/`. The ledger and the
 // clients both use the functions in this file to format and parse such prefixes.
 
 interface PrefixSpec {
   readonly prefix?: string | undefined
   readonly hasPeriodPrefix?: boolean | undefined
+  readonly hasScopePrefix?: boolean | undefined
+}
+
+interface Place {
+  readonly company: string
+  readonly branch: string
 }
 
 const PLACEHOLDER = /\{(year|month|day)\}/g
 const SHORT_PLACEHOLDER = /\{(yy|month|day)\}/g
+const SCOPE_PLACEHOLDER = /\{(company|branch)\}/g
 const CENTURY = '20'
 const PARTS = ['year', 'month', 'day']
 const PATTERNS = ['\\d{4}', '0[1-9]|1[0-2]', '0[1-9]|[12]\\d|3[01]']
@@ -36,8 +43,26 @@ export function periodPartsIn(prefix: string): string[] {
   return PARTS.filter((part) => prefix.includes(`{${part}}`) || (part === 'year' && hasShortYear(prefix)))
 }
 
-/** Returns the prefix that is printed before the numbers of a period, with placeholders such as `{year}` filled in. */
-export function prefixOf({ prefix = '', hasPeriodPrefix }: PrefixSpec, period: string): string {
+/** Returns each `{company}` and `{branch}` in a number prefix. */
+export function scopePartsIn(prefix: string): string[] {
+  return prefix.match(SCOPE_PLACEHOLDER) ?? []
+}
+
+/** Returns the definition as one company and branch sees it, with `{company}` and `{branch}` in its prefix filled in. */
+export function withScope<S extends PrefixSpec>(spec: S, place: Place): S {
+  if (spec.hasScopePrefix !== true) return spec
+  const prefix = spec.prefix?.replace(SCOPE_PLACEHOLDER, (_, part: keyof Place) => place[part].trim())
+  return { ...spec, prefix, hasScopePrefix: false }
+}
+
+/** Returns the prefix that is printed before the numbers of a counter, with all placeholders filled in. */
+export function prefixOf(spec: PrefixSpec, scope: Place & { readonly period: string }): string {
+  const prefix = prefixOfPeriod(spec, scope.period)
+  return spec.hasScopePrefix === true ? withScope({ prefix, hasScopePrefix: true }, scope).prefix : prefix
+}
+
+/** Returns the prefix with only the placeholders of the period, such as `{year}`, filled in. */
+export function prefixOfPeriod({ prefix = '', hasPeriodPrefix }: PrefixSpec, period: string): string {
   if (hasPeriodPrefix !== true) return prefix
   const parts = period.split('-')
   return prefix.replace(placeholderOf(prefix), (_, part: string) =>
@@ -70,7 +95,7 @@ export function splitPeriodPrefix(
     .join('-')
   // Format the prefix again and compare it, because a placeholder that occurs twice must have the same value both
   // times.
-  return prefixOf(spec, period) === found[0] ? { period, rest: text.slice(found[0].length) } : undefined
+  return prefixOfPeriod(spec, period) === found[0] ? { period, rest: text.slice(found[0].length) } : undefined
 }
 
 function placeholderOf(prefix: string): RegExp {

@@ -26,6 +26,8 @@ export type Work =
       readonly session: number
       readonly owner: string
       readonly upTo: number
+      /** True if the owner has ended without its program asking for that. */
+      readonly isGone?: boolean
     }
   | { readonly kind: 'upgrade'; readonly after: string }
   /**

@@ -1,4 +1,4 @@
-import { count, ms, oneOf, rowOf, type Shape, text } from '../row-shape.ts'
+import { count, flag, ms, oneOf, optional, rowOf, type Shape, text } from '../row-shape.ts'
 import { byKey, type Table } from '../table.ts'
 import { Job, type JobRow, type Work, type WorkOf } from './jobs.ts'
 
@@ -7,7 +7,7 @@ const ofDatabase = rowOf({ namespace: text, after: text, database: count })
 const shapes: { readonly [K in Work['kind']]: Shape<Omit<WorkOf<K>, 'kind'>> } = {
   endSession: rowOf({ session: count, delayMs: ms, reason: text }),
   endSessions: rowOf({ upTo: count }),
-  releaseNumbers: rowOf({ session: count, owner: text, upTo: count }),
+  releaseNumbers: rowOf({ session: count, owner: text, upTo: count, isGone: optional(flag) }),
   upgrade: rowOf({ after: text }),
   hold: rowOf({ namespace: text, after: text, marked: text, index: count, by: text }),
   accept: rowOf({ prefix: text, after: text, index: count }),

@@ -1,5 +1,4 @@
 import { type CommandRequest, isAllDigits } from '@tranca/protocol'
-import { prefixOf } from '@tranca/protocol/internal'
 import { checkNames } from '../capacity/room.ts'
 import type { Core, Floor, Loss, NewCounter } from '../core.ts'
 import { askForSurveys } from '../database/survey.ts'
@@ -10,7 +9,7 @@ import type { SessionCommand } from '../operation.ts'
 import { READY, refuse } from '../result.ts'
 import { isValue, successor } from '../sequence/digits.ts'
 import { isPeriod } from '../sequence/period.ts'
-import { type CounterLookup, type Sequences, scopeOf } from '../sequence/sequences.ts'
+import { type CounterLookup, prefixAt, type Sequences, scopeOf } from '../sequence/sequences.ts'
 
 // Recovers counters that a restored backup lacks, because they began after it was made. A program supplies the
 // definition of such a counter when it draws a number. An administrator supplies its floor, the last number on the
@@ -115,9 +114,10 @@ function beginAtFloors(sequences: Sequences, session: Session, asked: CounterLoo
   return true
 }
 
-function lastNumberOf({ value: text }: Floor, { spec, period }: CounterLookup): string | undefined {
+function lastNumberOf({ value: text }: Floor, place: CounterLookup): string | undefined {
+  const { spec, period } = place
   if (spec.reset === 'never' ? period !== '' : !isPeriod(period, spec.reset)) return undefined
-  const prefix = prefixOf(spec, period)
+  const prefix = prefixAt(place)
   const digits = !isAllDigits(text) && text.startsWith(prefix) ? text.slice(prefix.length) : text
   const value = digits.padStart(spec.width, '0')
   return isAllDigits(value) && isValue(value, spec.digits, spec.width) ? value : undefined

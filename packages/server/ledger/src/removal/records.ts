@@ -1,5 +1,6 @@
 import { prefixOf } from '@tranca/protocol/internal'
 import type { Counter, Gap } from '../sequence/sequence.ts'
+import { scopeOf } from '../sequence/sequences.ts'
 import { copySpec } from '../sequence/spec.ts'
 import { type Item, partsOf } from './selection.ts'
 
@@ -20,13 +21,13 @@ export function* recordsOf(item: Item, offset: number): Generator<object> {
 }
 
 function* ofCounter(counter: Counter, about: object, offset: number): Generator<object> {
-  const { sequence, period, last, first, hash, free, gaps, movedMs } = counter
+  const { sequence, last, first, hash, free, gaps, movedMs } = counter
   const { start } = sequence.spec
   if (offset === 0) {
     yield {
       record: 'counter',
       ...about,
-      prefix: prefixOf(sequence.spec, period),
+      prefix: prefixOf(sequence.spec, scopeOf(counter)),
       from: start <= last ? start : last,
       to: last,
       beganAt: first,

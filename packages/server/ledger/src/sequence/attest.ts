@@ -62,7 +62,7 @@ function reportOf(
 ): string {
   const { sequence, last, free, reserved } = counter
   const { start, digits } = sequence.spec
-  const prefix = prefixOf(sequence.spec, scopeOf(counter).period)
+  const prefix = prefixOf(sequence.spec, scopeOf(counter))
   const from = start <= last ? start : last
   const inDoubt = doubts.of(counter)
   const records = counter.gaps.map(({ id, record }) => {

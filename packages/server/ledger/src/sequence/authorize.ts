@@ -6,6 +6,7 @@ import type { SessionCommand } from '../operation.ts'
 import { invalid, type Refusal, refuse } from '../result.ts'
 import { checkReason } from '../session/end.ts'
 import { type AuthorizedRange, withLocalRanges } from './authorized.ts'
+import { checkOffset } from './definition.ts'
 import { countBetween, isValue } from './digits.ts'
 import { checkHandedOver, withClusters } from './hand-over.ts'
 import { type CounterLookup, type Sequences, toSafeCount } from './sequences.ts'
@@ -31,7 +32,8 @@ export const sequenceAuthorize: SessionCommand<'sequence.authorize', CounterLook
     const bad =
       emergencies.checkDatabase(name, place.sequenceKey, undefined) ??
       checkReason(reason) ??
-      checkRanges(ranges, width)
+      checkRanges(ranges, width) ??
+      (ranges.some(({ site }) => site === undefined) ? checkOffset(place.spec) : undefined)
     return bad ?? checkHandedOver(before, ranges, place.counter?.last) ?? place
   },
 

@@ -18,7 +18,7 @@ export function settingsOf(
   { core }: State,
   { spec, jumpMax, mustFile = false, isChained }: Sequence,
 ): Settings {
-  const { hasPeriodPrefix: _derived, ...named } = spec
+  const { hasPeriodPrefix: _period, hasScopePrefix: _scope, lacksOffset: _offset, ...named } = spec
   return { ...named, jumpMax: jumpMax ?? core.limits.jumpMax, mustFile, chained: isChained }
 }
 

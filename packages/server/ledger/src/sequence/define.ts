@@ -1,11 +1,19 @@
 import { expect } from '@tranca/messages'
 import { checkNames } from '../capacity/room.ts'
+import { NUMBER_GUARDS_LEVEL } from '../levels.ts'
 import { isName, nameKey } from '../names.ts'
 import type { SessionCommand } from '../operation.ts'
 import { invalid, READY } from '../result.ts'
 import { recordChanges, settingsOf } from './changes.ts'
-import { checkPrefix, checkPrefixChange, periodPrefixesOf, sharedPrefixOf, withPrefixKind } from './prefix.ts'
-import { checkSameForm, checkSpec, isSameSpec } from './spec.ts'
+import { checkDefinition, definitionOf } from './definition.ts'
+import {
+  checkPrefixChange,
+  PAST_PREFIXES_MAX,
+  periodPrefixesOf,
+  sharedPrefixOf,
+  withPrefixKind,
+} from './prefix.ts'
+import { checkSameForm, isSameSpec } from './spec.ts'
 
 // The operation `sequence.define` creates a sequence or changes its definition. Repeating the same definition is
 // allowed. Once the sequence has issued numbers or has authorized ranges, its kind, digits, width and reset period are
@@ -19,8 +27,7 @@ export const sequenceDefine: SessionCommand<'sequence.define'> = {
     const sequence = table.get(nameKey(session.namespace, name))
     const bad =
       sequences.closures.checkName(nameKey(session.namespace, name)) ??
-      checkSpec(spec) ??
-      checkPrefix(spec, sequence?.spec)
+      checkDefinition(core, spec, sequence?.spec)
     if (bad !== undefined) return bad
     if (sequence === undefined) return checkNames(core, table, session.namespace, 'sequences') ?? READY
     return (
@@ -35,15 +42,18 @@ export const sequenceDefine: SessionCommand<'sequence.define'> = {
     const key = nameKey(session.namespace, name)
     const sequence = sequences.table.get(key)
     if (sequence === undefined) {
-      sequences.define(key, spec)
+      sequences.define(key, definitionOf(sequences.core, spec))
       return { ok: true, value: { created: true } }
     }
-    if (isSameSpec(sequence.spec, spec)) return { ok: true, value: { created: false } }
     const { core } = sequences
+    const next = definitionOf(core, spec, sequence.spec)
+    if (isSameSpec(sequence.spec, next)) return { ok: true, value: { created: false } }
     const before = settingsOf(state, sequence)
-    const next = withPrefixKind(spec, sequence.spec)
     const sharedPrefix = sharedPrefixOf(sequence, next)
     if (sequence.counters.size > 0) sequence.pastPrefixes = periodPrefixesOf(sequence)
+    const { prefix } = sequence.spec
+    if (next.prefix !== prefix && core.level >= NUMBER_GUARDS_LEVEL)
+      sequence.formerPrefixes = [...new Set([...sequence.formerPrefixes, prefix])].slice(-PAST_PREFIXES_MAX)
     sequence.redefine(next)
     core.rows.mark(sequence)
     recordChanges(state, session, sequence, before)

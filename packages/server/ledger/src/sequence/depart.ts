@@ -2,7 +2,7 @@ import { expect } from '@tranca/messages'
 import { NAME_LENGTH_MAX } from '../limits.ts'
 import type { SessionCommand } from '../operation.ts'
 import { invalid } from '../result.ts'
-import { Doubt } from './doubts.ts'
+import { Doubt, isOfLostHolder } from './doubts.ts'
 import { findOpen, type SettlementTarget } from './settle.ts'
 
 // The operation `sequence.depart` reports that the document with a reserved number is being sent out, for example to
@@ -28,7 +28,7 @@ export const sequenceDepart: SessionCommand<'sequence.depart', Leaving> = {
 
   take({ sequences, core }, session, { owner, value, document }, { open }) {
     if (open instanceof Doubt) {
-      if (document !== '' && document !== open.document) {
+      if (document !== open.document && (document !== '' || isOfLostHolder(core, open))) {
         open.document = document
         core.rows.mark(open)
       }

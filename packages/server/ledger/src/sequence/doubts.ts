@@ -1,10 +1,14 @@
 import { rowBytes } from '../capacity/namespace.ts'
 import { NamespaceTable, SortedTable } from '../capacity/namespace-table.ts'
 import type { Core } from '../core.ts'
+import { NUMBER_GUARDS_LEVEL } from '../levels.ts'
 import { nameKey } from '../names.ts'
 import type { Row, RowKey } from '../rows.ts'
 import { Bindings } from './bindings.ts'
 import type { Binding, Counter, Reservation } from './sequence.ts'
+
+/** The `document` of a number whose reservation has ended before its program has confirmed it or rolled it back. */
+export const HOLDER_LOST = 'holderLost'
 
 /**
  * A number in doubt: a number that may be on a document, because the document was sent out or the holder of the
@@ -91,6 +95,10 @@ export class Doubt implements Row {
       ...(failures !== undefined && { failures }),
     }
   }
+}
+
+export function isOfLostHolder({ level }: Core, { document }: Doubt): boolean {
+  return document === HOLDER_LOST && level >= NUMBER_GUARDS_LEVEL
 }
 
 interface DoubtFields

@@ -129,6 +129,10 @@ export class Emergencies {
   }
 
   /** Returns a refusal if the namespace has no capacity for one more row about emergency mode. */
+  isBound(sequenceKey: string): boolean {
+    return this.entries.get(sequenceKey)?.row.database !== undefined
+  }
+
   checkRoom(namespace: string): Refusal | undefined {
     return checkNames(this.#core, this.entries, namespace, 'reports')
   }

@@ -54,7 +54,9 @@ const declaredFilingStates: ReadonlySet<string | undefined> = new Set(['exported
 
 export const sequenceEmergencyUse: SessionCommand<'sequence.emergencyUse', Looked> = {
   look({ sequences, emergencies }, session, request) {
-    const found = sequences.locate(session, request)
+    // The numbers of a report are on documents already, so an offset that nobody has stated must not refuse it.
+    const spec = request.spec && { ...request.spec, lacksOffset: false }
+    const found = sequences.locate(session, spec ? { ...request, spec } : request)
     if (!found.ok && (found.cause === 'periodClosed' || found.cause === 'sequenceRemoved'))
       return (
         emergencies.checkRoom(session.namespace) ?? {

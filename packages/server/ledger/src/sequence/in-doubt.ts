@@ -137,7 +137,7 @@ function viewOf(sequences: Sequences, doubt: Listed, database: number | undefine
  */
 function presentPrefix({ authorized }: Sequences, { counter, value }: Listed): string {
   const range = authorized.get(counter.key)?.ranges.find(({ from, to }) => from <= value && value <= to)
-  return range?.prefix || prefixOf(counter.sequence.spec, scopeOf(counter).period)
+  return range?.prefix || prefixOf(counter.sequence.spec, scopeOf(counter))
 }
 
 /**

@@ -1,10 +1,10 @@
 import { expect } from '@tranca/messages'
-import { namesPeriod, periodPartsIn, prefixOf, splitPeriodPrefix } from '@tranca/protocol/internal'
+import { namesPeriod, periodPartsIn, prefixOfPeriod, splitPeriodPrefix } from '@tranca/protocol/internal'
 import type { SequenceSpec } from '../contract.ts'
 import { invalid, type Refusal } from '../result.ts'
 import type { Sequence } from './sequence.ts'
 
-const PAST_PREFIXES_MAX = 16
+export const PAST_PREFIXES_MAX = 16
 
 const placeholders = {
   never: '',
@@ -51,7 +51,7 @@ export function checkPrefixChange(sequence: Sequence, spec: SequenceSpec): Refus
   if (spec.hasPeriodPrefix !== true || spec.prefix === sequence.spec.prefix) return undefined
   for (const period of periodsOf(sequence)) {
     for (const prefix of periodPrefixesOf(sequence)) {
-      const text = prefixOf({ prefix, hasPeriodPrefix: true }, period)
+      const text = prefixOfPeriod({ prefix, hasPeriodPrefix: true }, period)
       const other = periodOfPrefixText(spec, text)
       if (other !== undefined && other !== period)
         return invalid('spec.prefix', spec.prefix, expect('prefixOfOnePeriod', { text, period, other }))

@@ -1,7 +1,8 @@
 import { expect } from '@tranca/messages'
 import type { RequestOf, ResultOf } from '@tranca/protocol'
-import { prefixOf } from '@tranca/protocol/internal'
+import { withScope } from '@tranca/protocol/internal'
 import type { Session } from '../graph.ts'
+import { NUMBER_GUARDS_LEVEL } from '../levels.ts'
 import { noteWork } from '../license/activity.ts'
 import { WAIT_MS_MAX } from '../limits.ts'
 import { isOwner, OWNER_EXPECTED } from '../names.ts'
@@ -11,13 +12,12 @@ import type { State } from '../state.ts'
 import { type Drawn, draw, type Unusable } from './authorized.ts'
 import { confirmAll } from './confirm.ts'
 import { checkTestCopy } from './copy.ts'
+import { type DrawPlace, noteDraw, placeOfDraw } from './draw-place.ts'
 import { changeFailures } from './failing.ts'
-import { noteIgnoredSettings } from './ignored-settings.ts'
 import { checkSeed, firstNew, overflow } from './new-numbers.ts'
 import { periodOf } from './period.ts'
-import { noteSeed, seedOf } from './seeds.ts'
 import { Reservation } from './sequence.ts'
-import { type CounterLookup, nextFree, nextFreeIn } from './sequences.ts'
+import { type CounterLookup, nextFree, nextFreeIn, prefixAt, type Sequences, scopeOf } from './sequences.ts'
 import { isWhole } from './spec.ts'
 
 // The operation `sequence.reserve` reserves a free (returned) number of a counter, normally the smallest, or else a new
@@ -26,7 +26,7 @@ import { isWhole } from './spec.ts'
 // from one of them.
 
 interface Looked extends Found {
-  readonly place: CounterLookup
+  readonly place: DrawPlace
   readonly drawn: Drawn
 }
 
@@ -42,19 +42,24 @@ export const sequenceReserve: SessionCommand<'sequence.reserve', Looked> = {
     if (ttlMs !== undefined && !isWhole(ttlMs, 0, WAIT_MS_MAX)) {
       return invalid('ttlMs', ttlMs, expect('range', { min: 0, max: WAIT_MS_MAX }))
     }
-    const place = sequences.locateOpen(session, request)
-    if (!place.ok) return place
-    const { spec, counter } = place
+    const named = sequences.locateOpen(session, request)
+    if (!named.ok) return named
+    const { spec } = named
     if (spec.kind !== 'gapless') return refuse('wrongKind', { name, kind: spec.kind, wanted: 'gapless' })
-    const seedIfAbsent = place.counter === undefined ? seedOf(sequences, place, request) : undefined
+    const place =
+      sequences.checkHeld(name, named) ??
+      state.emergencies.checkDraw(name, named, request.database) ??
+      placeOfDraw(state, named, request)
+    if (!place.ok) return place
+    const { counter, seed: seedIfAbsent } = place
     const bad =
-      sequences.checkHeld(name, place) ??
-      state.emergencies.checkDraw(name, place, request.database) ??
       checkSeed(place, seedIfAbsent) ??
       sequences.checkRoom(place) ??
       state.core.namespaces.check(session.namespace, 'numbers') ??
       (request.database === undefined
-        ? undefined
+        ? isDoubting(sequences, request)
+          ? sequences.checkDoubts(session, false)
+          : undefined
         : (checkTestCopy(sequences, session, place.sequence, request.database) ??
           checkBindable(state, session, name, place))) ??
       (request.confirm !== undefined && place.sequence?.isChained
@@ -72,7 +77,7 @@ export const sequenceReserve: SessionCommand<'sequence.reserve', Looked> = {
       place,
       drawn: {
         value,
-        prefix: prefixOf(spec, place.period),
+        prefix: prefixAt(place),
         isFree: back !== undefined,
         freeLost: NONE,
         skipped: NONE,
@@ -87,10 +92,9 @@ export const sequenceReserve: SessionCommand<'sequence.reserve', Looked> = {
     const { value, prefix, isFree: reissued, freeLost, skipped } = drawn
     for (const { from, to } of freeLost) place.counter!.free.remove(from, to)
     if (reissued) place.counter!.free.take(value)
+    if (place.replaced !== undefined) sequences.removeCounter(place.replaced)
     const counter = reissued ? place.counter! : sequences.moveTo(place, value, session, ownerName)
-    sequences.noteFirst(place, counter, value)
-    if (request.seedIfAbsent !== undefined) noteSeed(sequences, session, place, counter, request)
-    if (request.spec !== undefined) noteIgnoredSettings(sequences.core, session, counter, request.spec)
+    noteDraw(sequences, session, place, counter, value, request)
     if (reissued) sequences.noteFreeChanged(counter)
     for (const gap of freeLost) sequences.recordUnusable(counter, gap, session, ownerName)
     for (const gap of skipped) sequences.recordUnusable(counter, gap, session, ownerName)
@@ -103,6 +107,7 @@ export const sequenceReserve: SessionCommand<'sequence.reserve', Looked> = {
     if (reissued) reservation.failures = sequences.suspects.take(counter.key, value)
     const { database } = request
     if (database !== undefined) reservation.binding = { database, reservedMs: core.wallMs }
+    else reservation.doubts = isDoubting(sequences, request)
     sequences.addReservation(reservation)
     core.rows.mark(reservation)
     core.emitValue('sequence.issued', session.namespace, name, session.id, ownerName, value)
@@ -127,6 +132,10 @@ export const sequenceReserve: SessionCommand<'sequence.reserve', Looked> = {
     }
     return { ok: true, value: counter.sequence.isChained ? { ...number, previous: counter.hash } : number }
   },
+}
+
+function isDoubting({ core }: Sequences, { doubts }: RequestOf<'sequence.reserve'>): boolean {
+  return doubts === true && core.level >= NUMBER_GUARDS_LEVEL
 }
 
 /**
@@ -170,7 +179,7 @@ function checkBindable(
 function drawAuthorized(
   { sequences, licenses }: State,
   name: string,
-  place: CounterLookup,
+  place: DrawPlace,
   seed: string | undefined,
 ): Looked | Refusal | undefined {
   if (sequences.authorized.size === 0) return undefined
@@ -194,5 +203,9 @@ function drawAuthorized(
     const { cause, opensOn } = drawn
     return refuse(cause, { name, last: counter?.last ?? '', ...(opensOn !== undefined && { opensOn }) })
   }
-  return { ok: true, place, drawn: { ...drawn, prefix: drawn.prefix === '' ? spec.prefix : drawn.prefix } }
+  return {
+    ok: true,
+    place,
+    drawn: { ...drawn, prefix: drawn.prefix === '' ? withScope(spec, scopeOf(place)).prefix : drawn.prefix },
+  }
 }

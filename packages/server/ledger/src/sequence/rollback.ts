@@ -6,7 +6,7 @@ import { REASON_LENGTH_MAX } from '../limits.ts'
 import type { SessionCommand } from '../operation.ts'
 import { invalid, refuse } from '../result.ts'
 import type { State } from '../state.ts'
-import { Doubt } from './doubts.ts'
+import { Doubt, isOfLostHolder } from './doubts.ts'
 import type { Failure } from './failures.ts'
 import { lostReason } from './jump.ts'
 import { findOpen, recordSettlement, type SettlementTarget } from './settle.ts'
@@ -23,6 +23,9 @@ export const sequenceRollback: SessionCommand<'sequence.rollback', SettlementTar
     }
     const found = findOpen(sequences, session, request, 'rolledBack')
     if (!found.ok || !(found.open instanceof Doubt) || evidence.trim() !== '') return found
+    // The program that has reserved a number needs no evidence only because its rollback comes after a time limit.
+    const isOwn = found.open.session === session.id && found.open.owner === request.owner
+    if (isOwn && isOfLostHolder(sequences.core, found.open)) return found
     if (
       database !== undefined &&
       sequences.databases.isSame(session.namespace, found.open.binding?.database, database)

@@ -55,6 +55,8 @@ export class Sequence implements Row {
   isChained = false
   /** The most recent earlier prefixes of the sequence that had placeholders such as `{year}`. */
   pastPrefixes: readonly string[] = []
+  /** The most recent earlier prefixes of any kind. A program may still state one of them. */
+  formerPrefixes: readonly string[] = []
   /** The id of the test copy of the database that this sequence serves. It is set only in a test namespace. */
   testDatabase: number | undefined
   dirtyAt = -1
@@ -97,6 +99,7 @@ export class Sequence implements Row {
       ...(mustFile !== undefined && { mustFile }),
       ...(isChained && { isChained }),
       ...(pastPrefixes.length > 0 && { pastPrefixes }),
+      ...(this.formerPrefixes.length > 0 && { formerPrefixes: this.formerPrefixes }),
       ...(testDatabase !== undefined && { testDatabase }),
       ...(this.ignored !== undefined && { ignored: this.ignored }),
     }
@@ -130,6 +133,8 @@ export class Counter implements Row {
    * administrator has reviewed that yet.
    */
   isStartSuspect = false
+  /** True if a draw without a seed has created the counter. Counters from before feature level 10 do not have it. */
+  isUnseeded = false
   /**
    * The last seed (initial value for the counter) that each recent session has sent. Only counters of a period store
    * seeds.
@@ -229,6 +234,7 @@ export class Counter implements Row {
       ...(this.failing !== undefined && { failing: this.failing }),
       ...(this.failures !== undefined && { failures: this.failures.rowValue() }),
       ...(this.isStartSuspect && { isStartSuspect: true as boolean }),
+      ...(this.isUnseeded && { isUnseeded: true as boolean }),
       ...(this.seeds !== undefined && { seeds: this.seeds }),
       ...(this.movedMs !== undefined && { movedMs: this.movedMs }),
       ...(this.monthEnds !== undefined && { monthEnds: this.monthEnds }),
@@ -266,6 +272,8 @@ export class Reservation extends Holding implements Row, Timed {
    * have the number, so it must not become free on a rollback.
    */
   isInUse = false
+  /** True if the number goes into doubt when the reservation ends without a word from its program. */
+  doubts = false
   heapAt = -1
   dirtyAt = -1
   stored = false
@@ -297,6 +305,7 @@ export class Reservation extends Holding implements Row, Timed {
       ...(prefix !== undefined && { prefix }),
       ...(binding !== undefined && { binding }),
       ...(failures !== undefined && { failures }),
+      ...(this.doubts && { doubts: true }),
       ...(this.isInUse && { isInUse: true }),
     }
   }

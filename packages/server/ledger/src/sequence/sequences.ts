@@ -1,5 +1,6 @@
 import { expect } from '@tranca/messages'
 import { counterKey } from '@tranca/protocol'
+import { prefixOf, prefixOfPeriod } from '@tranca/protocol/internal'
 import { rowBytes } from '../capacity/namespace.ts'
 import { SortedTable } from '../capacity/namespace-table.ts'
 import { checkNames } from '../capacity/room.ts'
@@ -15,19 +16,20 @@ import { invalid, type Refusal, refuse } from '../result.ts'
 import { Attestations } from './attested.ts'
 import { Authorization, type AuthorizedRange, type Unusable } from './authorized.ts'
 import { Bindings } from './bindings.ts'
+import { checkDefinition, definitionOf } from './definition.ts'
 import { countBetween, isValue, successor } from './digits.ts'
-import { type DoubtCause, Doubts } from './doubts.ts'
+import { type DoubtCause, Doubts, HOLDER_LOST } from './doubts.ts'
 import { changeFailures, countFailure, type RollbackCause, setFailing } from './failing.ts'
 import type { Failure } from './failures.ts'
 import { leftOutMs, noteMove } from './gap-dates.ts'
 import { GapRecords } from './gap-records.ts'
 import { HeldCounters } from './held-counters.ts'
 import { isPeriod, periodOf } from './period.ts'
-import { checkPrefix, withPrefixKind } from './prefix.ts'
+import { withPrefixKind } from './prefix.ts'
 import type { Reconciliation } from './reconciliation.ts'
 import { Counter, Gap, type Reservation, Sequence } from './sequence.ts'
 import { Settlements } from './settlements.ts'
-import { checkSameForm, checkSpec } from './spec.ts'
+import { checkSameForm } from './spec.ts'
 import { Suspects } from './suspects.ts'
 import { TestCopies } from './test-copies.ts'
 
@@ -128,10 +130,10 @@ export class Sequences {
     const sequence = this.table.get(sequenceKey)
     if (spec !== undefined) {
       const bad =
-        sequence === undefined ? (checkSpec(spec) ?? checkPrefix(spec)) : checkSameForm(sequence.spec, spec)
+        sequence === undefined ? checkDefinition(this.core, spec) : checkSameForm(sequence.spec, spec)
       if (bad !== undefined) return bad
     }
-    const inForce = sequence?.spec ?? (spec && withPrefixKind(spec))
+    const inForce = sequence?.spec ?? (spec && definitionOf(this.core, spec))
     if (inForce === undefined) return this.unknown(session.namespace, name)
     const period = this.period(inForce, given)
     const scopeKey = this.scopeKeyOf(sequence, scope, period)
@@ -482,7 +484,8 @@ export class Sequences {
   /**
    * Ends a reservation that was not confirmed. Any `reason` other than `rolledBack` means that the holder was lost and
    * may have committed the number. If a database records that reservation, the number stays in doubt until the database
-   * answers; without a database, it becomes free and is marked as suspect.
+   * answers; without a database, it stays in doubt until somebody settles it. If its request has not asked for that
+   * (`doubts`), or if the program has released its owner, it becomes free and is marked as suspect.
    * A number that a stored document seems to have already is set aside instead of becoming free.
    */
   giveBack(
@@ -495,6 +498,10 @@ export class Sequences {
     const isLost = reason !== 'rolledBack'
     if (isLost && binding !== undefined) {
       this.doubt(reservation, { binding, failures: reservation.failures }, owner)
+      return
+    }
+    if (isLost && reservation.doubts && reason !== 'ownerReleased') {
+      this.doubt(reservation, { document: HOLDER_LOST }, owner)
       return
     }
     const first = isLost ? 0 : undefined
@@ -615,6 +622,12 @@ export class Sequences {
     this.core.emitReason('sequence.gap', session.namespace, name, session.id, owner, value, reason)
     return count
   }
+}
+
+/** Returns the prefix of a counter's numbers. The scope is split only if the prefix needs it, because every draw asks. */
+export function prefixAt(place: Pick<CounterLookup, 'spec' | 'scopeKey' | 'period'>): string {
+  const { spec, period } = place
+  return spec.hasScopePrefix === true ? prefixOf(spec, scopeOf(place)) : prefixOfPeriod(spec, period)
 }
 
 export function placeOf(counter: Counter): CounterLookup {

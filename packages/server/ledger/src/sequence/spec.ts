@@ -52,14 +52,19 @@ export function checkSameForm(have: SequenceSpec, want: SequenceSpec): Refusal |
 }
 
 export function isSameSpec(a: SequenceSpec, b: SequenceSpec): boolean {
-  return FIELDS.every((field) => a[field] === b[field])
+  return FIELDS.every((field) => a[field] === b[field]) && a.lacksOffset === b.lacksOffset
 }
 
 /** Returns a copy of a sequence's definition that has only the known fields. */
 export function copySpec(spec: SequenceSpec): SequenceSpec {
   const { kind, digits, width, prefix, start, reset, utcOffsetMinutes, reservationTtlMs, warnBelow } = spec
   const copy = { kind, digits, width, prefix, start, reset, utcOffsetMinutes, reservationTtlMs, warnBelow }
-  return spec.hasPeriodPrefix === true ? { ...copy, hasPeriodPrefix: true } : copy
+  return {
+    ...copy,
+    ...(spec.hasPeriodPrefix === true && { hasPeriodPrefix: true }),
+    ...(spec.hasScopePrefix === true && { hasScopePrefix: true }),
+    ...(spec.lacksOffset === true && { lacksOffset: true }),
+  }
 }
 
 export function isWhole(number: number, min: number, max: number): boolean {

@@ -39,6 +39,7 @@ const settings = rowOf({
   mustFile: optional(flag),
   isChained: optional(flag),
   pastPrefixes: optional(list(text)),
+  formerPrefixes: optional(list(text)),
   testDatabase: optional(count),
   ignored: optional(ignoredField),
 })
@@ -63,6 +64,7 @@ export const sequenceTable: Table<'q', SequenceRow> = {
       sequence.mustFile = value.mustFile
       sequence.isChained = value.isChained ?? false
       sequence.pastPrefixes = value.pastPrefixes ?? []
+      sequence.formerPrefixes = value.formerPrefixes ?? []
       sequence.ignored = value.ignored
       sequence.testDatabase = value.testDatabase
       if (value.testDatabase !== undefined) sequences.testCopies.add(value.testDatabase, namespaceOf(key))
@@ -82,6 +84,7 @@ const counterShape = rowOf({
   failing: optional(failingField),
   failures: optional(failuresField),
   isStartSuspect: optional(flag),
+  isUnseeded: optional(flag),
   seeds: optional(seedsField),
   movedMs: optional(ms),
   monthEnds: optional(monthEndsField),
@@ -104,6 +107,7 @@ export const counterTable: Table<'c', CounterRow> = {
       counter.hash = value.hash ?? ''
       counter.first = value.first
       counter.isStartSuspect = value.isStartSuspect ?? false
+      counter.isUnseeded = value.isUnseeded ?? false
       counter.seeds = value.seeds
       counter.movedMs = value.movedMs
       counter.monthEnds = value.monthEnds
@@ -271,6 +275,7 @@ const reservationShape = rowOf({
   binding,
   failures: optional(count),
   isInUse: optional(flag),
+  doubts: optional(flag),
 })
 export type ReservationRow = TypeOf<typeof reservationShape>
 
@@ -290,6 +295,7 @@ export const reservationTable: Table<'r', ReservationRow> = {
       reservation.binding = value.binding
       reservation.failures = value.failures
       reservation.isInUse = value.isInUse ?? false
+      reservation.doubts = value.doubts === true
       link(order, () => sequences.addReservation(reservation))
     }
   },

@@ -22,7 +22,7 @@ export const ownerKeep: SessionCommand<'owner.keep'> = {
     const old = others.filter((owner) => newestOrder(owner) <= session.keptOrder)
     // Sort the owners to release, so that all members use the same order, whatever the layout of their hash tables.
     old.sort((a, b) => newestOrder(a) - newestOrder(b))
-    for (const owner of old) releaseOwner(state, session, owner.name)
+    for (const owner of old) releaseOwner(state, session, owner.name, 'gone')
     session.keptOrder = state.core.order
     state.core.rows.mark(session)
     return { ok: true, value: { released: old.length, young: others.length - old.length } }

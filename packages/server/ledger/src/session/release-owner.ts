@@ -1,7 +1,9 @@
 import { type Holding, type Session, waitersOf } from '../graph.ts'
 import { heavyStepMax, type Step } from '../job/step.ts'
+import { NUMBER_GUARDS_LEVEL } from '../levels.ts'
 import type { SessionCommand } from '../operation.ts'
 import { READY, refuse } from '../result.ts'
+import { Reservation } from '../sequence/sequence.ts'
 import type { State } from '../state.ts'
 import { releaseHolding } from './give-up.ts'
 import { endLease } from './leases.ts'
@@ -13,7 +15,7 @@ export const ownerRelease: SessionCommand<'owner.release'> = {
   look: () => READY,
 
   take(state, session, { owner }) {
-    return { ok: true, value: { released: releaseOwner(state, session, owner) } }
+    return { ok: true, value: { released: releaseOwner(state, session, owner, 'asked') } }
   },
 }
 
@@ -21,9 +23,10 @@ export const ownerRelease: SessionCommand<'owner.release'> = {
  * Releases everything that an owner holds, and cancels its waiting requests. Its lease ends too, because a later owner
  * with the same name is a different user or thread.
  *
+ * @param cause `gone` if the program has not asked for this release, so that its numbers may be on documents
  * @returns the number of holdings that the owner had
  */
-export function releaseOwner(state: State, session: Session, name: string): number {
+export function releaseOwner(state: State, session: Session, name: string, cause: 'asked' | 'gone'): number {
   const owner = session.owners.get(name)
   const lease = session.leases.get(name)
   const { limits, jobs, order } = state.core
@@ -38,9 +41,22 @@ export function releaseOwner(state: State, session: Session, name: string): numb
     if (later === 0 || each.kind !== 'reservation') holdings.push(each)
   if (lease !== undefined) endLease(state.core, session, lease)
   for (const waiter of waitersOf(owner)) state.waiters.refuse(waiter, refuse('canceled'))
-  for (const holding of holdings) releaseHolding(state, holding, 0, 'ownerReleased')
-  if (later > 0) jobs.add({ kind: 'releaseNumbers', session: session.id, owner: name, upTo: order })
+  for (const holding of holdings) release(state, holding, cause === 'gone')
+  if (later > 0)
+    jobs.add({
+      kind: 'releaseNumbers',
+      session: session.id,
+      owner: name,
+      upTo: order,
+      ...(cause === 'gone' && state.core.level >= NUMBER_GUARDS_LEVEL && { isGone: true }),
+    })
   return holdings.length + later
+}
+
+function release(state: State, holding: Holding, isGone: boolean): void {
+  if (isGone && holding instanceof Reservation && holding.doubts)
+    state.sequences.giveBack(holding, 'ownerGone')
+  else releaseHolding(state, holding, 0, 'ownerReleased')
 }
 
 export const releaseNumbersStep: Step<'releaseNumbers'> = (state, job) => {
@@ -50,7 +66,7 @@ export const releaseNumbersStep: Step<'releaseNumbers'> = (state, job) => {
   for (let count = 0; count < heavyStepMax(state.core.limits); count += 1) {
     const oldest = owner?.firstHolding
     if (oldest?.kind !== 'reservation' || oldest.order > job.upTo) return undefined
-    releaseHolding(state, oldest, 0, 'ownerReleased')
+    release(state, oldest, job.isGone === true)
   }
   return job
 }

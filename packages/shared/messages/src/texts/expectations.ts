@@ -99,6 +99,17 @@ const en = {
   decimalRanges: 'decimal: ranges are authorized as numbers',
   distinctNames: 'distinct names',
   distinctParts: 'each name once in a bundle',
+  scopeOfCounters:
+    'a value, as all counters of this sequence have one ({counters}). For a further counter without it, pass an empty text',
+  sameSpelling:
+    'the spelling that is in use ({names}). If you mean a further counter, pass a seed with its first draw; zero begins at the start',
+  prefixOfSequence:
+    "the prefix of the sequence, '{prefix}'. To change it, or to add the placeholder for the company or branch, run: tranca sequence configure {name} --number-prefix PREFIX",
+  seedInTime:
+    'at most {last}, because this counter has begun without a seed. Look for numbers that are on two documents, and then run: tranca sequence set {name} {seed}',
+  statedOffset:
+    'the offset from UTC at which periods and authorized ranges begin, such as utcOffsetMinutes: -180 for Brasília, or --utc-offset -03:00',
+  placeholderOnce: 'the company and the branch at most once each',
   callToken: 'the token from the answer that granted this lock, because each request is a holder of its own',
   oneWanted: 'either a module, a feature or a product',
   instant: 'epoch ms',
@@ -267,6 +278,17 @@ const ptBr = {
   decimalRanges: 'decimal: faixas são autorizadas como números',
   distinctNames: 'nomes diferentes',
   distinctParts: 'cada nome uma só vez no pacote de pedidos',
+  scopeOfCounters:
+    'um valor, pois todos os contadores desta sequência têm um ({counters}). Para mais um contador sem esse campo, passe um texto vazio',
+  sameSpelling:
+    'a grafia que está em uso ({names}). Se você quer mais um contador, passe uma semente no primeiro número dele; zero começa no início',
+  prefixOfSequence:
+    "o prefixo da sequência, '{prefix}'. Para mudá-lo, ou incluir o marcador da empresa ou da filial, execute: tranca sequence configure {name} --number-prefix PREFIXO",
+  seedInTime:
+    'no máximo {last}, porque este contador começou sem semente. Procure números que estejam em dois documentos, e depois execute: tranca sequence set {name} {seed}',
+  statedOffset:
+    'a diferença para o UTC com que os períodos e as faixas autorizadas começam, como utcOffsetMinutes: -180 para Brasília, ou --utc-offset -03:00',
+  placeholderOnce: 'a empresa e a filial no máximo uma vez cada',
   callToken: 'o token da resposta que concedeu esta trava, porque cada pedido é um detentor próprio',
   oneWanted: 'um módulo, um recurso ou um produto, e só um deles',
   instant: 'milissegundos desde 1970',

@@ -18,8 +18,10 @@ import {
   user,
 } from './license-shapes.ts'
 import {
+  doubts,
   lockCall,
   lockRequests,
+  omitted,
   owner,
   ownerless,
   permits,
@@ -32,7 +34,7 @@ import {
 const spec = optional(sequenceSpec, 'Definition for a sequence that does not exist yet.')
 const seedIfAbsent = optional(
   value,
-  'Largest value in use. A new counter starts after it, unless the scope names no period and the value is known from an earlier one.',
+  'Largest value in use. A new counter starts after it, unless the scope names no period and the value is known from an earlier one. Zero means the start of the sequence. A counter that began without a seed refuses one above its last number.',
 )
 
 /**
@@ -63,6 +65,8 @@ const bundlePart = choice(
     ),
     spec,
     seedIfAbsent,
+    omitted,
+    doubts,
   }),
   variant(65, 'sequence.next', {
     name,
@@ -70,6 +74,7 @@ const bundlePart = choice(
     count: byDefault(integer(1, limits.sequenceCountMax), 1),
     spec,
     seedIfAbsent,
+    omitted,
   }),
 )
 

@@ -3,7 +3,7 @@ import { operation } from '../operation.ts'
 import { readField, readOptional } from '../schema/containers.ts'
 import { count, integer, name, word } from '../schema/scalars.ts'
 import { byDefault, optional } from '../schema/schema.ts'
-import { owner, scope, sequenceSpec, value } from './shapes.ts'
+import { omitted, owner, scope, sequenceSpec, value } from './shapes.ts'
 
 const blockSize = byDefault(
   integer(1, limits.sequenceCountMax),
@@ -13,7 +13,7 @@ const blockSize = byDefault(
 const spec = optional(sequenceSpec, 'Definition for a sequence that does not exist yet.')
 const seed = optional(
   value,
-  'Largest value in use. A new counter starts after it, unless the scope names no period and the value is known from an earlier one.',
+  'Largest value in use. A new counter starts after it, unless the scope names no period and the value is known from an earlier one. Zero means the start of the sequence. A counter that began without a seed refuses one above its last number.',
 )
 
 /** Issues the next value of a sequence, or a block of consecutive values. */
@@ -24,7 +24,7 @@ export const sequenceNext = operation({
   role: 'client',
   scope: 'namespace',
   doc: 'Issues the next value, or the next block of values.',
-  fields: { owner, name, scope, count: blockSize, spec, seedIfAbsent: seed },
+  fields: { owner, name, scope, count: blockSize, spec, seedIfAbsent: seed, omitted },
   result: { first: value, last: value, count, prefix: word, period: word },
   example: { owner: 'u1', name: 'order', scope: { company: '01', branch: '0101' } },
   exampleResult: { first: '000124', last: '000124', count: 1, prefix: '', period: '' },
@@ -35,6 +35,7 @@ export const sequenceNext = operation({
     const many = readField(reader, blockSize)
     const definition = readOptional(reader, spec)
     const largest = readOptional(reader, seed)
+    const unstated = readOptional(reader, omitted)
     return {
       op: 'sequence.next',
       owner: who,
@@ -43,6 +44,7 @@ export const sequenceNext = operation({
       count: many,
       ...(definition !== undefined && { spec: definition }),
       ...(largest !== undefined && { seedIfAbsent: largest }),
+      ...(unstated && { omitted: unstated }),
     }
   },
   buildResult: (reader) => ({

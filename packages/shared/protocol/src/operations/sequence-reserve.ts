@@ -4,7 +4,7 @@ import { list, struct } from '../schema/containers.ts'
 import { boolean, count, integer, name, word } from '../schema/scalars.ts'
 import { documented, optional } from '../schema/schema.ts'
 import { databaseId, numberRow } from './database-shapes.ts'
-import { owner, scope, sequenceSpec, value } from './shapes.ts'
+import { doubts, omitted, owner, scope, sequenceSpec, value } from './shapes.ts'
 
 const confirm = list(struct({ value, id: documented(count, 'Id of the reservation.') }), {
   max: limits.confirmationsMax,
@@ -29,7 +29,7 @@ export const sequenceReserve = operation({
     spec: optional(sequenceSpec, 'Definition for a sequence that does not exist yet.'),
     seedIfAbsent: optional(
       value,
-      'Largest value in use. A new counter starts after it, unless the scope names no period and the value is known from an earlier one.',
+      'Largest value in use. A new counter starts after it, unless the scope names no period and the value is known from an earlier one. Zero means the start of the sequence. A counter that began without a seed refuses one above its last number.',
     ),
     database: optional(
       databaseId,
@@ -49,6 +49,8 @@ export const sequenceReserve = operation({
       }),
       'Further draws with the same terms. Each reserves one number for its own owner, in this order, as if it had been sent alone. Send a draw again by itself if `more` has no number for it. Ignored with `count`.',
     ),
+    omitted,
+    doubts,
   },
   result: {
     value,

@@ -170,14 +170,14 @@ export const sequenceSpec = struct({
   prefix: byDefault(
     text({ max: limits.valueSizeMax, plain: true }),
     '',
-    'Printed before each value. `{year}`, `{month}` and `{day}` in a new prefix stand for the period of the number. `{yy}` may replace `{year}`.',
+    'Printed before each value. `{year}`, `{month}` and `{day}` in a new prefix stand for the period of the number. `{yy}` may replace `{year}`. `{company}` and `{branch}` stand for those of the counter.',
   ),
   start: documented(value, 'First value of each counter, so also of each period, with the full width.'),
   reset: byDefault(oneOf('never', 'year', 'month', 'day'), 'never', 'Each period has its own counter.'),
   utcOffsetMinutes: byDefault(
     integer(-limits.utcOffsetMinutesMax, limits.utcOffsetMinutesMax),
     -180,
-    'Time zone of the period.',
+    'Time zone of the periods and authorized ranges, without summer time. A new sequence that has either must state it: see `lacksOffset`.',
   ),
   reservationTtlMs: byDefault(
     integer(0, limits.reservationTtlMaxMs),
@@ -189,7 +189,30 @@ export const sequenceSpec = struct({
     boolean,
     'The cluster sets it if the placeholders in `prefix` count. It ignores the value in a request.',
   ),
+  hasScopePrefix: hintSince(10, optional(boolean, 'As `hasPeriodPrefix`, for `{company}` and `{branch}`.')),
+  lacksOffset: hintSince(
+    10,
+    optional(
+      boolean,
+      'True: the program has not stated `utcOffsetMinutes`. An existing sequence then keeps its own.',
+    ),
+  ),
 })
+
+export const omitted = hintSince(
+  10,
+  optional(
+    list(oneOf('company', 'branch'), { max: 2 }),
+    'The fields of `scope` that are empty because the program has not stated them. A first draw is refused if all counters have such a field. If this list is present, even empty, a prefix in `spec` counts as stated.',
+  ),
+)
+export const doubts = hintSince(
+  10,
+  optional(
+    boolean,
+    'True: only a rollback, or `owner.release`, frees the number. Any other end of the reservation puts it in doubt. Absent: every end frees it.',
+  ),
+)
 
 const day = documented(
   text({ min: 10, max: 10, plain: true }),

@@ -1,0 +1,140 @@
+import { expect } from '@tranca/messages'
+import type { RequestOf } from '@tranca/protocol'
+import { NUMBER_GUARDS_LEVEL } from '../levels.ts'
+import { nameKey, nameOf, namespaceOf } from '../names.ts'
+import { invalid, type Refusal } from '../result.ts'
+import { countBetween, isValue } from './digits.ts'
+import { isOfEarlierPeriod } from './seeds.ts'
+import type { Counter, Sequence } from './sequence.ts'
+import { type CounterLookup, type Sequences, scopeOf } from './sequences.ts'
+import { caseVariants, spellingsOf } from './spellings.ts'
+
+// A slip in a draw, such as a branch that is undefined, would begin a second counter at 1, and issue every number again.
+// This file refuses the draws that look like such a slip. Only counters that have had a used number are held against a draw.
+
+const NAMES_SHOWN_MAX = 5
+/** The number of periods of one company and branch that a check looks at. */
+const PERIODS_MAX = 64
+
+export type Draw = Pick<RequestOf<'sequence.next'>, 'name' | 'scope' | 'spec' | 'seedIfAbsent' | 'omitted'>
+
+/** Returns the refusal for a draw that would issue a number twice, or with a prefix that its program did not ask for. */
+export function checkSlips(sequences: Sequences, place: CounterLookup, draw: Draw): Refusal | undefined {
+  if (sequences.core.level < NUMBER_GUARDS_LEVEL) return undefined
+  const first = place.counter === undefined ? checkFirstDraw(sequences, place, draw) : undefined
+  return first ?? checkPrefixOfDraw(sequences, place, draw)
+}
+
+function checkFirstDraw(sequences: Sequences, place: CounterLookup, draw: Draw): Refusal | undefined {
+  const { sequence } = place
+  const isSeeded = draw.seedIfAbsent !== undefined
+  if (sequence === undefined) return isSeeded ? undefined : checkSequenceName(sequences, place)
+  const { company, branch } = scopeOf(place)
+  const isKnown = countersOf(sequences, sequence, company, branch).some(hasUsedNumber)
+  if (isKnown || sequences.authorized.has(`${place.sequenceKey}\0${place.scopeKey}`)) return undefined
+  // A seed does not excuse an omitted field, because programs pass their seed with every draw.
+  for (const field of draw.omitted ?? []) {
+    const having = usedCountersWith(sequence, field)
+    if (having.length > 0)
+      return invalid(`scope.${field}`, '', expect('scopeOfCounters', { counters: namesOf(having) }))
+  }
+  if (isSeeded) return undefined
+  const similar = spellingsOf(company)
+    .filter((one) => sequences.counters.lastBelow(`${sequence.key}\0${one}`) !== undefined)
+    .flatMap((one) => spellingsOf(branch).flatMap((other) => countersOf(sequences, sequence, one, other)))
+    .filter(hasUsedNumber)
+  if (similar.length === 0) return undefined
+  const field = scopeOf(similar[0]!).company === company ? 'branch' : 'company'
+  return invalid(`scope.${field}`, scopeOf(place)[field], expect('sameSpelling', { names: namesOf(similar) }))
+}
+
+function checkSequenceName({ table }: Sequences, { sequenceKey }: CounterLookup): Refusal | undefined {
+  const [namespace, name] = [namespaceOf(sequenceKey), nameOf(sequenceKey)]
+  const isBeginning = (text: string) => table.take(nameKey(namespace, text), '', 1).length > 0
+  const similar = new Set(spellingsOf(name).flatMap((one) => caseVariants(one, isBeginning)))
+  const used = [...similar].filter((one) =>
+    table.get(nameKey(namespace, one))?.counters.values().some(hasUsedNumber),
+  )
+  if (used.length === 0) return undefined
+  return invalid('name', name, expect('sameSpelling', { names: used.slice(0, NAMES_SHOWN_MAX).join(', ') }))
+}
+
+/**
+ * Refuses a stated prefix that is not the sequence's, unless the company and branch have issued numbers already. A program
+ * that is still being replaced may state a prefix that the sequence had before.
+ */
+function checkPrefixOfDraw(
+  sequences: Sequences,
+  place: CounterLookup,
+  { spec, omitted }: Draw,
+): Refusal | undefined {
+  const { sequence } = place
+  const want = spec?.prefix ?? ''
+  // Only a library that sends `omitted` leaves the prefix empty if its program has stated none.
+  if (omitted === undefined || sequence === undefined || want === '' || want === sequence.spec.prefix)
+    return undefined
+  if (sequence.formerPrefixes.includes(want) || sequence.pastPrefixes.includes(want)) return undefined
+  if (sequences.authorized.has(`${place.sequenceKey}\0${place.scopeKey}`)) return undefined
+  const { company, branch } = scopeOf(place)
+  const hasIssued = (counter: Counter) => counter.jumpedFrom !== '' && hasUsedNumber(counter)
+  if (place.counter !== undefined && hasIssued(place.counter)) return undefined
+  if (countersOf(sequences, sequence, company, branch).some(hasIssued)) return undefined
+  return invalid(
+    'spec.prefix',
+    want,
+    expect('prefixOfSequence', { prefix: sequence.spec.prefix, name: nameOf(sequence.key) }),
+  )
+}
+
+/**
+ * Returns true if the seed of a draw shows that documents have numbers which the counter is still going to issue. That
+ * is known only of a counter that has begun without a seed.
+ */
+export function isSeedLate(
+  sequences: Sequences,
+  place: CounterLookup,
+  { scope, seedIfAbsent: seed }: Draw,
+): boolean {
+  const { counter, spec } = place
+  if (counter?.isUnseeded !== true || seed === undefined || seed <= counter.last) return false
+  return (
+    isValue(seed, spec.digits, spec.width) &&
+    (Boolean(scope.period) || !isOfEarlierPeriod(sequences, place, seed))
+  )
+}
+
+export function lateSeed({ counter }: CounterLookup, { name, seedIfAbsent: seed }: Draw): Refusal {
+  return invalid('seedIfAbsent', seed, expect('seedInTime', { last: counter!.last, name, seed: seed! }))
+}
+
+/** Returns false if the counter has begun at the sequence's start, and all of its numbers have come back. */
+export function hasUsedNumber({ first, last, free, sequence }: Counter): boolean {
+  const { start, digits } = sequence.spec
+  return first !== start || last < start || BigInt(free.size) < countBetween(first, last, digits)
+}
+
+/** Returns the counters of one company and branch, in its earliest periods and its latest. */
+function countersOf({ counters }: Sequences, { key }: Sequence, company: string, branch: string): Counter[] {
+  const parent = `${key}\0${company}\0${branch}`
+  const latest = counters.lastBelow(parent)
+  return latest === undefined ? [] : [latest, ...counters.take(`${parent}\0`, '', PERIODS_MAX)]
+}
+
+/** Returns the used counters of a sequence if all of them have this field, and otherwise none. */
+function usedCountersWith({ counters }: Sequence, field: 'company' | 'branch'): Counter[] {
+  const found: Counter[] = []
+  for (const counter of counters.values()) {
+    if (!hasUsedNumber(counter)) continue
+    if (scopeOf(counter)[field] === '') return []
+    found.push(counter)
+  }
+  return found
+}
+
+/** Lists the companies and branches of counters. They are sorted, because members may know them in different orders. */
+function namesOf(counters: readonly Counter[]): string {
+  const names = [
+    ...new Set(counters.map(scopeOf).map(({ company, branch }) => `${company}/${branch}`)),
+  ].sort()
+  return names.slice(0, NAMES_SHOWN_MAX).join(', ') + (names.length > NAMES_SHOWN_MAX ? ', ...' : '')
+}
