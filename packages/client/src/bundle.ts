@@ -89,6 +89,11 @@ export function takeBundle<P extends readonly BundlePart[]>(
 }
 
 function onWire(part: BundlePart): WirePart {
+  if (part?.op === 'sequence.reserve' || part?.op === 'sequence.next') {
+    const lacksOffset = typeof part.spec === 'object' && part.spec?.utcOffsetMinutes === undefined
+    const draw = { omitted: [], ...part, ...(lacksOffset && { spec: { ...part.spec!, lacksOffset } }) }
+    return draw.op === 'sequence.reserve' ? { doubts: true, ...draw } : draw
+  }
   if (part?.op !== 'lock.acquire') return part
   const { reentrant, ...rest } = part
   return reentrant === true ? rest : { ...rest, call: 'handle' }

@@ -9,6 +9,7 @@ import { type Code, takeCode } from './locks/code.ts'
 import type { BlockOptions, Lock, LockOptions } from './locks/lock.ts'
 import { Semaphore } from './locks/semaphore.ts'
 import { runBlock, takeHandle } from './locks/take-lock.ts'
+import { type ChainOptions, reserveInChain } from './numbers/chain.ts'
 import { type Reservation, Sequence, type SequenceTerms } from './numbers/sequence.ts'
 import { anySignal } from './runtime/any-signal.ts'
 import { releaseAtEnd } from './runtime/disposal.ts'
@@ -75,7 +76,7 @@ export class Owner {
    * Issues the next number of a chained sequence, in which each document contains the hash of the previous document.
    * `work` creates the document and returns its hash. Other callers wait in a queue until then. If `work` fails, the
    * next caller gets the same number, unless the document was already sent (`depart`). In that case, the number must
-   * first be confirmed or rolled back.
+   * first be confirmed or rolled back. The same holds after a crash, unless the option `hashOf` can tell what has happened.
    *
    * @example
    * await owner.chain('ft', { company: '01' }, async (number) => {
@@ -87,7 +88,7 @@ export class Owner {
    */
   async chain(
     name: string,
-    options: SequenceTerms & Pick<LockOptions, 'waitMs' | 'signal' | 'within'>,
+    options: ChainOptions,
     work: (number: Reservation) => Promise<string>,
   ): Promise<Reservation> {
     const { company = '', branch = '', waitMs, signal, within } = options
@@ -97,7 +98,7 @@ export class Owner {
     return this.withLock(
       `sequence ${name}`,
       async () => {
-        const number = await this.sequence(name, options).reserve()
+        const number = await reserveInChain(this.sequence(name, options), options.hashOf)
         let hash: string
         try {
           hash = await work(number)

@@ -1,5 +1,5 @@
 import type { ResultOf } from '@tranca/client'
-import { prefixOf, splitPeriodPrefix } from '@tranca/protocol/internal'
+import { prefixOf, splitPeriodPrefix, withScope } from '@tranca/protocol/internal'
 import { printable } from '@tranca/tool'
 import type { Context } from '../context.ts'
 import { usage } from '../errors.ts'
@@ -31,10 +31,10 @@ export async function valueMeant(
   const { ranges } = await context.ask({ op: 'sequence.ranges', namespace, name, scope })
   const prefix = text.slice(0, -spec.width)
   // The same digits in another period are another number.
-  const named = splitPeriodPrefix(spec, prefix)
+  const named = splitPeriodPrefix(withScope(spec, found.scope), prefix)
   if (named?.rest === '' && named.period !== found.scope.period)
     throw usage(context.texts.get('sequence.otherPeriod', { text: printable(text), period: named.period }))
-  return [prefixOf(spec, found.scope.period), ...ranges.map((one) => one.prefix)].includes(prefix)
+  return [prefixOf(spec, found.scope), ...ranges.map((one) => one.prefix)].includes(prefix)
     ? text.slice(-spec.width)
     : text
 }

@@ -211,8 +211,8 @@ async function list(context: Context, options: ListOptions): Promise<void> {
       scope.branch,
       scope.period,
       spec.kind,
-      last === undefined ? undefined : prefixOf(spec, scope.period) + last,
-      coming === '' ? undefined : prefixOf(spec, scope.period) + coming,
+      last === undefined ? undefined : prefixOf(spec, scope) + last,
+      coming === '' ? undefined : prefixOf(spec, scope) + coming,
       free,
       reserved,
       count,
@@ -249,7 +249,7 @@ async function get(context: Context, options: ScopeOptions, name: string): Promi
     out.table(
       ['value', 'owner', 'client', 'session', 'expires'],
       reserved.map((each) => [
-        prefixOf(spec, scope.period) + each.value,
+        prefixOf(spec, scope) + each.value,
         each.owner,
         each.client,
         each.session,

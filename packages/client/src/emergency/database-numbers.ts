@@ -86,7 +86,7 @@ export async function drawWithoutCluster(
     if (
       await tables.takeNumber(transaction, { counter, value, origin: { namespace, name, scope }, wallMs, id })
     ) {
-      return { value, text: prefixOf(spec, period) + value, period }
+      return { value, text: prefixOf(spec, { ...scope, period }) + value, period }
     }
     // Another transaction has committed this number, so try the next one. Do not read the largest number again, because
     // a second read could see the same old snapshot.

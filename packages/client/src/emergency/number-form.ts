@@ -1,6 +1,6 @@
 import { dayOf } from '@tranca/license-key'
 import { isValue } from '@tranca/protocol'
-import { namesPeriod, splitPeriodPrefix } from '@tranca/protocol/internal'
+import { namesPeriod, scopePartsIn, splitPeriodPrefix } from '@tranca/protocol/internal'
 import type { SequenceSpec } from '../numbers/sequence.ts'
 
 const periodLengths = { never: 0, year: 4, month: 7, day: 10 } as const
@@ -20,12 +20,16 @@ export function periodAt(spec: SequenceSpec, wallMs: number): string {
 }
 
 /**
- * Completes a sequence definition that the cluster has not received yet, as the cluster would: sets `hasPeriodPrefix`
- * if the prefix has a placeholder for the period.
+ * Completes a sequence definition that the cluster has not received yet, as the cluster would: marks the
+ * placeholders in its prefix.
  */
 export function asDefined(spec: SequenceSpec): SequenceSpec {
   const { prefix = '', reset = 'never' } = spec
-  return namesPeriod(prefix, reset !== 'never') ? { ...spec, hasPeriodPrefix: true } : spec
+  return {
+    ...spec,
+    ...(namesPeriod(prefix, reset !== 'never') && { hasPeriodPrefix: true }),
+    ...(scopePartsIn(prefix).length > 0 && { hasScopePrefix: true }),
+  }
 }
 
 /**

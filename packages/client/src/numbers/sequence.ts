@@ -11,6 +11,7 @@ import type { Caller, CallOptions } from '../session/caller.ts'
 export type SequenceSpec = NonNullable<RequestOf<'sequence.next'>['spec']>
 
 export interface SequenceOptions {
+  /** The company and the branch of the counter. For a counter without one beside counters that have one, pass `''`. */
   readonly company?: string
   readonly branch?: string
   /**
@@ -21,8 +22,8 @@ export interface SequenceOptions {
   /** The definition with which the sequence is created if it does not exist yet. */
   readonly spec?: SequenceSpec
   /**
-   * The largest number that is already in use, without its prefix. A new counter starts after this value, and an
-   * existing counter ignores it. If `period` is not given, the counter of a new period (such as a new year) also
+   * The largest number that is already in use, without its prefix. A new counter starts after this value, or at the
+   * sequence's start if it is zero. An existing counter ignores it, unless that counter began without a seed and is below it. If `period` is not given, the counter of a new period (such as a new year) also
    * ignores a value that the cluster recognizes as a number of an earlier period, so that the numbering restarts.
    */
   readonly seedIfAbsent?: string
@@ -50,8 +51,17 @@ export interface SequenceNumber {
   readonly period: string
 }
 
-type Terms = CallOptions & { readonly ttlMs?: number; readonly database?: number }
+type Terms = CallOptions & {
+  readonly ttlMs?: number
+  readonly database?: number
+  /**
+   * If true, the number is issued again after a crash or a time limit. Pass it only if your program itself checks whether
+   * a document has a number. By default, such a number stays in doubt until somebody confirms it or rolls it back.
+   */
+  readonly reuse?: boolean
+}
 
+const SCOPE_PARTS = ['company', 'branch'] as const
 const NONE: readonly Reservation[] = []
 
 /**
@@ -128,8 +138,8 @@ export class Reservation extends Held implements SequenceNumber {
 
   /**
    * Reports to the cluster that the document with this number is about to be sent, for example to the tax authority.
-   * Call this before you send the document. From then on, the number is not freed when its reservation expires or this
-   * process dies. A program or an administrator must report whether the document was accepted.
+   * Call this before you send the document. From then on, the number is freed only with evidence, also if its
+   * owner is released. A program or an administrator must report whether the document was accepted.
    *
    * @param document the key of the document, which may be needed later to find out whether the document was accepted
    * @throws RefusedError `reservationLost`: another client may already have the number, so do not send the document
@@ -265,6 +275,9 @@ export class Sequence {
   readonly #readFields: Pick<Sequence, 'name' | 'scope'> & { readonly namespace: string }
   readonly #creationFields: { readonly spec?: SequenceSpec; readonly seedIfAbsent?: string }
 
+  /** The parts of the scope that the program has not stated. The cluster refuses them where they look like a slip. */
+  readonly #omitted: readonly ('company' | 'branch')[]
+
   constructor(caller: Caller, owner: string, name: string, options: SequenceTerms) {
     const { company = '', branch = '', period, spec, seedIfAbsent } = options
     this.#caller = caller
@@ -272,6 +285,7 @@ export class Sequence {
     this.name = name
     this.hasDocument = options.hasDocument
     this.scope = period === undefined ? { company, branch } : { company, branch, period }
+    this.#omitted = SCOPE_PARTS.filter((part) => options[part] === undefined)
     this.#commandFields = { owner, name, scope: this.scope }
     this.#readFields = { namespace: caller.namespace, name, scope: this.scope }
     this.#creationFields = {
@@ -294,7 +308,13 @@ export class Sequence {
    */
   next(options: CallOptions = {}): Promise<SequenceNumber> {
     return this.#caller.call(
-      { op: 'sequence.next', ...this.#commandFields, count: 1, ...this.#creationFields },
+      {
+        op: 'sequence.next',
+        ...this.#commandFields,
+        count: 1,
+        ...this.#creationFields,
+        omitted: this.#omitted,
+      },
       options,
       numberOf,
     )
@@ -303,14 +323,14 @@ export class Sequence {
   /** Takes the next `count` numbers of a `fast` sequence (one that allows gaps) in one step. */
   block(count: number, options: CallOptions = {}): Promise<ResultOf<'sequence.next'>> {
     return this.#caller.call(
-      { op: 'sequence.next', ...this.#commandFields, count, ...this.#creationFields },
+      { op: 'sequence.next', ...this.#commandFields, count, ...this.#creationFields, omitted: this.#omitted },
       options,
     )
   }
 
   /**
    * Reserves a number of a gapless sequence. You must then confirm the number or roll it back. Numbers that were rolled
-   * back are issued again before new ones.
+   * back are issued again before new ones. If the reservation ends in any other way, its number is in doubt: see {@link inDoubt}.
    */
   reserve(options: Terms = {}): Promise<Reservation> {
     return this.#caller.call(
@@ -342,13 +362,14 @@ export class Sequence {
     )
   }
 
-  #reserving({ ttlMs, database }: Terms): RequestOf<'sequence.reserve'> {
+  #reserving({ ttlMs, database, reuse }: Terms): RequestOf<'sequence.reserve'> {
     return {
       op: 'sequence.reserve',
       ...this.#commandFields,
       ...(ttlMs === undefined ? {} : { ttlMs }),
-      ...(database === undefined ? {} : { database }),
+      ...(database === undefined ? { doubts: reuse !== true } : { database }),
       ...this.#creationFields,
+      omitted: this.#omitted,
     }
   }
 
@@ -456,7 +477,14 @@ function withDefaults(spec: Partial<SequenceSpec>): SequenceSpec {
   // invalid width, with an error that names the field.
   if (typeof spec !== 'object' || spec === null || Array.isArray(spec)) return spec as never
   const { kind = 'gapless', digits = 'decimal', width = 9, start } = spec
-  return { ...spec, kind, digits, width, start: start ?? '1'.padStart(Math.min(width, limits.widthMax), '0') }
+  const whole = {
+    ...spec,
+    kind,
+    digits,
+    width,
+    start: start ?? '1'.padStart(Math.min(width, limits.widthMax), '0'),
+  }
+  return spec.utcOffsetMinutes === undefined ? { ...whole, lacksOffset: true } : whole
 }
 
 function isSame(one: string, other: string): boolean {

@@ -8,7 +8,7 @@ import { NO_ID, Pending } from '../session/requests.ts'
  * The fields that must be equal for number reservations to be batched into one request. These are all fields of a
  * single reservation except `owner` and `confirm`.
  */
-const TERMS = ['name', 'scope', 'ttlMs', 'spec', 'seedIfAbsent', 'database'] as const
+const TERMS = ['name', 'scope', 'ttlMs', 'spec', 'seedIfAbsent', 'database', 'omitted'] as const
 
 type Reserve = RequestOf<'sequence.reserve'>
 type Reserved = ResultOf<'sequence.reserve'>

@@ -4,7 +4,9 @@ import {
   hasShortYear,
   periodPartsIn,
   prefixOf,
+  scopePartsIn,
   splitPeriodPrefix,
+  withScope,
 } from '@tranca/protocol/internal'
 import { looseCode, periodOf, type Spec, textOfDate, valueIn } from './cells.ts'
 import { quoted, ReconcileError } from './error.ts'
@@ -100,7 +102,9 @@ export class Sorter {
     this.#spec = spec
     this.#closedBefore = closedBefore
     this.#periods = new Set(scopes.map(({ period }) => period))
-    this.#prefixes = [...new Set(prefixes.map((one) => one.trim()))]
+    this.#prefixes = [
+      ...new Set(prefixes.flatMap((one) => inEachScope(one, scopes)).map((one) => one.trim())),
+    ]
       .filter(Boolean)
       .sort((a, b) => b.length - a.length)
     this.#periodPrefixes = this.#prefixes
@@ -222,7 +226,14 @@ export class Sorter {
   }
 
   #example(): string {
-    return prefixOf(this.#spec, periodExamples[this.#spec.reset]) + this.#spec.start
+    return (
+      prefixOf(this.#spec, {
+        company: '',
+        branch: '',
+        ...this.#scopes[0],
+        period: periodExamples[this.#spec.reset],
+      }) + this.#spec.start
+    )
   }
 
   /**
@@ -333,4 +344,10 @@ function distinct(scopes: readonly Scope[], field: keyof Scope): string[] {
 export function textOf(cell: DocumentNumber['period']): string | undefined {
   if (cell instanceof Date) return textOfDate(cell)
   return cell === undefined ? undefined : String(cell ?? '').trim()
+}
+
+/** Returns a prefix, and if it has `{company}` or `{branch}`, also its text for each counter. */
+function inEachScope(prefix: string, scopes: readonly Scope[]): string[] {
+  const filled = scopePartsIn(prefix).length > 0 ? scopes : []
+  return [prefix, ...filled.map((scope) => withScope({ prefix, hasScopePrefix: true }, scope).prefix)]
 }

@@ -57,6 +57,8 @@ const unlisted: ReadonlySet<string> = new Set(['ownerless', 'ofTask', 'within', 
 
 /** Returns those fields of an operation that the document teaches. */
 export function listedFields(op: string, fields: readonly FieldNode[]): readonly FieldNode[] {
+  if (op === 'sequence.next' || op === 'sequence.reserve')
+    return fields.filter(({ name }) => name !== 'omitted' && name !== 'doubts')
   return op === 'lock.acquire' ? fields.filter(({ name }) => !unlisted.has(name)) : fields
 }
 

@@ -51,7 +51,16 @@ function namesOf(given: Values): string[] {
  * Moves the top-level fields `company`, `branch` and `period` of a request body into the operation's `scope`, so that
  * HTTP callers need not nest them. Also fills in the defaults of `spec`.
  */
-function scoped({ company = '', branch = '', period, spec, ...fields }: Record<string, unknown>): Values {
+function scoped({
+  company = '',
+  branch = '',
+  period,
+  spec,
+  reuse,
+  ...fields
+}: Record<string, unknown>): Values {
+  if (reuse !== undefined && typeof reuse !== 'boolean')
+    throw badField('reuse', reuse, expect('either', { one: 'true', other: 'false' }))
   fields.scope = period === undefined ? { company, branch } : { company, branch, period }
   if (spec !== undefined) fields.spec = withSpecDefaults(spec)
   return fields
@@ -76,6 +85,12 @@ function withSpecDefaults(spec: unknown): unknown {
   const start = typeof width === 'number' && width >= 1 && width <= 20 && '1'.padStart(width, '0')
   return { digits: 'decimal', ...(start && { start }), ...spec }
 }
+
+const reuse = {
+  type: 'boolean',
+  description:
+    'True: the number is issued again if its session or its time ends. Only for a program that itself checks whether a document has a number.',
+} as const
 
 const reserved = ({ reservation, ...rest }: Values): Values => ({
   ...rest,
@@ -133,7 +148,13 @@ export const commandRoutes: readonly CommandRoute[] = [
     path: `/v1/sequences/{name}/${verb}`,
     op,
     shape: scoped,
-    reads: { fields: { ...scopeFields, period }, insteadOf: ['scope'], filled, example, words: wordsOfScope },
+    reads: {
+      fields: { ...scopeFields, period, ...(verb === 'reserve' && { reuse }) },
+      insteadOf: ['scope'],
+      filled,
+      example,
+      words: wordsOfScope,
+    },
   })),
   ...(
     [

@@ -1,4 +1,11 @@
-import { AbortedError, type CallOptions, RefusedError, type RequestOf, TrancaError } from '@tranca/client'
+import {
+  AbortedError,
+  type CallOptions,
+  isTrancaError,
+  RefusedError,
+  type RequestOf,
+  TrancaError,
+} from '@tranca/client'
 import { needing } from '@tranca/client/internal'
 import { badField, type Exchange, HttpError } from '@tranca/http'
 import { expect } from '@tranca/messages'
@@ -7,6 +14,7 @@ import type { Caller } from '../callers/caller.ts'
 import type { Emergency } from '../emergency/emergency.ts'
 import { limits } from '../limits.ts'
 import type { CommandRoute } from './commands.ts'
+import { withDefaults } from './defaults.ts'
 import { fromJson, Text, toJson } from './fields.ts'
 import { type Reservation, writeReservation } from './reservation.ts'
 import type { Parameters } from './router.ts'
@@ -76,16 +84,19 @@ export async function runCommand(
   if (given !== undefined && namespace !== undefined) {
     throw badField('namespace', namespace, expect('noNamespace'))
   }
-  let command =
-    given !== undefined && exchange.header('tranca-owner') === undefined ? asOwnerless(asked) : asked
+  let command = asked
+  let stated = withDefaults(asked, {
+    body,
+    isOwnerless: given !== undefined && exchange.header('tranca-owner') === undefined,
+  })
   if (emergency !== undefined) {
-    const answer = await emergency.answer({ caller, session: given, request, command })
+    const answer = await emergency.answer({ caller, session: given, request, command: stated })
     if ('own' in answer) {
       withoutCluster(exchange)
       exchange.send(200, answer.own)
       return
     }
-    command = answer.command
+    if (answer.command !== stated) [command, stated] = [answer.command, answer.command]
   }
   const session = given ?? (await oneShot(exchange, caller, { request, leaseMs, namespace, op: route.op }))
   let isRepeated = false
@@ -110,8 +121,11 @@ export async function runCommand(
   }
   const say = () => setSessionHeaders(exchange, caller, session, { isRepeated, heard, leftMs: leftMs() })
   try {
-    const result: Values = await caller.send(route.op, exchange, (admin) =>
-      admin.call(to, command as unknown as Command, hold),
+    const send = (values: Values): Promise<Values> =>
+      caller.send(route.op, exchange, (admin) => admin.call(to, values as unknown as Command, hold))
+    // A gateway of the last release may have sent this request first, without the defaults of this one.
+    const result = await send(stated).catch((error: unknown) =>
+      stated !== command && isTrancaError(error, 'idReused') ? send(command) : Promise.reject(error),
     )
     say()
     name()
@@ -205,16 +219,6 @@ function commandOf(exchange: Exchange, parameters: Parameters, route: CommandRou
     return { op: route.op, ...fromJson(operations[route.op].request.fields, shaped) }
   const owner = ownerOf(exchange)
   return { op: route.op, ...fromJson(besideOwner, shaped), owner }
-}
-
-/**
- * Makes each lock of a command a holder of its own. Requests without an owner may come from different users of one
- * session.
- */
-function asOwnerless(command: Values): Values {
-  if (command.op === 'lock.acquire') return { ...command, ownerless: true }
-  if (command.op !== 'bundle' || !Array.isArray(command.parts)) return command
-  return { ...command, parts: command.parts.map(asOwnerless) }
 }
 
 export const ownerOf = (exchange: Exchange): string => exchange.textHeader('tranca-owner') ?? OWNER

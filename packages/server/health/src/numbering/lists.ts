@@ -43,9 +43,9 @@ export async function* gapBatches(
   )
   const read = async ({ namespace, name, spec, mustFile }: Counter) => {
     const { utcOffsetMinutes } = spec
-    const about = (period: string) => ({
+    const about = (scope: Gap['scope']) => ({
       namespace,
-      prefix: prefixOf(spec, period),
+      prefix: prefixOf(spec, scope),
       utcOffsetMinutes,
       mustFile: mustFile === true,
       isExempt: mustFile === false,
@@ -53,8 +53,8 @@ export async function* gapBatches(
     const nobody = { name, kind: 'free', reason: '', session: 0, client: '', owner: '' } as const
     const found: Gap[] = []
     for await (const { gaps, stranded = [] } of pagesOf(admin, { op: 'sequence.gaps', namespace, name })) {
-      for (const gap of gaps) found.push({ ...gap, ...about(gap.scope.period) })
-      for (const run of stranded) found.push({ ...run, ...nobody, ...about(run.scope.period), id: 0 })
+      for (const gap of gaps) found.push({ ...gap, ...about(gap.scope) })
+      for (const run of stranded) found.push({ ...run, ...nobody, ...about(run.scope), id: 0 })
     }
     return found
   }

@@ -159,7 +159,7 @@ function counterRow(namespace: string, counter: ResultOf<'sequence.list'>['seque
   const order = encodeURIComponent(`${company} ${branch} ${period} `)
   return {
     ...counter,
-    prefix: prefixOf(counter.spec, period),
+    prefix: prefixOf(counter.spec, counter.scope),
     namespace,
     id: order + rowId(namespace, counter.name, company, branch, period),
   }
