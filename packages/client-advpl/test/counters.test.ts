@@ -93,7 +93,11 @@ await t.test('the counters of library 0.1.0 go on', async (t) => {
   await issuedBefore('SC5.C5_NUM', '01', '0101', '000040')
   await issuedBefore('SC5.C5_NUM', '01', '0102', '000900')
   t.equal(await issue(at('0101'), 'SC5', 'C5_NUM'), '000042', 'its decimal definition stays')
-  t.equal(await issue(at('0101'), 'SC5', 'C5_NUM', null, null, '7'), '000043', 'cLast counts only for a new counter')
+  t.equal(
+    await issue(at('0101'), 'SC5', 'C5_NUM', null, null, '7'),
+    '000043',
+    'cLast counts only for a new counter',
+  )
   t.equal(await issue(at('0101'), 'SC5', 'C5_NUM', 'C5_NUM01'), '000902', 'it had ignored the key')
   for (const name of ['SA1.A1_COD', 'SA2.A2_COD', 'SB1.B1_COD']) {
     await issuedBefore(name, '01', '0101', '000500')
@@ -101,7 +105,11 @@ await t.test('the counters of library 0.1.0 go on', async (t) => {
     await issuedBefore(name, '01', '0201', '000800')
     await issuedBefore(name, '02', '0101', '000900')
   }
-  t.equal(await issue(at('0101'), 'SA1', 'A1_COD', null, null, '000500'), '000802', 'after the largest of all branches')
+  t.equal(
+    await issue(at('0101'), 'SA1', 'A1_COD', null, null, '000500'),
+    '000802',
+    'after the largest of all branches',
+  )
   t.equal(await issue(at('0102'), 'SA1', 'A1_COD'), '000803')
   t.equal(await issue(at('0101'), 'SA2', 'A2_COD'), '000702', 'of the branches that share the table')
   t.equal(await issue(at('0101', '02'), 'SB1', 'B1_COD'), '000902', 'of both companies')

@@ -1,5 +1,5 @@
-import { ADMIN, CONNECT, checkConnectOptions, SESSION } from './known-options.ts'
 import { Admin, type AdminOptions } from './admin/admin.ts'
+import { ADMIN, CONNECT, checkConnectOptions, SESSION } from './known-options.ts'
 import type { SessionOptions } from './options.ts'
 import type { CallOptions } from './session/caller.ts'
 import { isRoleTooLow } from './session/needing.ts'

@@ -1,4 +1,3 @@
-import { CALL, CONNECTOR, WITH_LOCK, checkConnectOptions, checkOptions } from './known-options.ts'
 import { EventEmitter } from 'node:events'
 import type { HandleOf } from './database/drivers.ts'
 import { Numbers, type NumbersOptions } from './database/numbers.ts'
@@ -12,6 +11,7 @@ import {
 } from './emergency/emergency.ts'
 import { EmergencyOwner } from './emergency/emergency-owner.ts'
 import { type SessionLostError, TrancaError } from './errors.ts'
+import { CALL, CONNECTOR, checkConnectOptions, checkOptions, WITH_LOCK } from './known-options.ts'
 import type { Wanted } from './licenses/license.ts'
 import { Seat, type SeatOptions } from './licenses/seat.ts'
 import { delayMaxMs } from './limits.ts'
@@ -216,7 +216,7 @@ export class Connector extends EventEmitter<ConnectorEvents> {
    *   program
    */
   async session(options: CallOptions = {}): Promise<Session> {
-    checkOptions(session.open, options, CALL)
+    checkOptions('session.open', options, CALL)
     return this.#caller.withSession('session.open', options, (session) => session.opened())
   }
 

@@ -48,12 +48,36 @@ const SPEC: NamesOf<SequenceSpec> = {
   reservationTtlMs: 1,
   warnBelow: 1,
   hasPeriodPrefix: 1,
+  hasScopePrefix: 1,
+  lacksOffset: 1,
 }
-export const SEQUENCE: NamesOf<SequenceTerms> = { ...SCOPE, period: 1, spec: SPEC, seedIfAbsent: 1, hasDocument: 1 }
+export const SEQUENCE: NamesOf<SequenceTerms> = {
+  ...SCOPE,
+  period: 1,
+  spec: SPEC,
+  seedIfAbsent: 1,
+  hasDocument: 1,
+}
 export const DRAW: NamesOf<DrawOptions> = { ...SEQUENCE, ...CALL }
-export const CHAIN: NamesOf<Parameters<Owner['chain']>[1]> = { ...SEQUENCE, waitMs: 1, signal: 1, within: 1 }
-export const RESERVE: NamesOf<Parameters<Sequence['reserve']>[0]> = { ttlMs: 1, ...CALL, database: 1 }
-export const ROLLBACK: NamesOf<Parameters<Reservation['rollback']>[0]> = { evidence: 1, cause: 1, database: 1, ...CALL }
+export const CHAIN: NamesOf<Parameters<Owner['chain']>[1]> = {
+  ...SEQUENCE,
+  waitMs: 1,
+  signal: 1,
+  within: 1,
+  hashOf: 1,
+}
+export const RESERVE: NamesOf<Parameters<Sequence['reserve']>[0]> = {
+  ttlMs: 1,
+  reuse: 1,
+  ...CALL,
+  database: 1,
+}
+export const ROLLBACK: NamesOf<Parameters<Reservation['rollback']>[0]> = {
+  evidence: 1,
+  cause: 1,
+  database: 1,
+  ...CALL,
+}
 export const NUMBERS: NamesOf<Pick<NumbersOptions, 'onError'>> = { onError: 1 }
 
 const ANY_LOCK = { ...WAIT, ...SCOPE, mode: 1, priority: 1, within: 1 } as const
@@ -67,16 +91,30 @@ const CONSUMER: NamesOf<LicenseFor> = { user: 1, group: 1, company: 1, host: 1 }
 const ABOUT: NamesOf<LicenseAbout> = { userName: 1, routine: 1, branch: 1, thread: 1, counted: 1 }
 const CHECKOUT = { ...CONSUMER, units: 1, mode: 1, lingerMs: 1, idleMs: 1 } as const
 export const SEAT: NamesOf<SeatOptions> = { ...CONSUMER, about: ABOUT }
-export const LICENSE: NamesOf<LicenseOptions> = { ...CHECKOUT, ...WAIT, priority: 1, about: ABOUT, isRequest: 1, hostAddress: 1 }
+export const LICENSE: NamesOf<LicenseOptions> = {
+  ...CHECKOUT,
+  ...WAIT,
+  priority: 1,
+  about: ABOUT,
+  isRequest: 1,
+  hostAddress: 1,
+}
 export const LEASE: NamesOf<Parameters<Owner['lease']>[2]> = { host: 1, ...CALL }
 export const BORROW: NamesOf<BorrowOptions> = { user: 1, until: 1, group: 1, ...CALL }
 
-const COUNTER = { op: 1, name: 1, scope: { ...SCOPE, period: 1 }, spec: SPEC, seedIfAbsent: 1 } as const
+const COUNTER = {
+  op: 1,
+  name: 1,
+  scope: { ...SCOPE, period: 1 },
+  spec: SPEC,
+  seedIfAbsent: 1,
+  omitted: 1,
+} as const
 export const BUNDLE_PARTS: { readonly [Op in BundlePart['op']]: PartOf<Op> } = {
   'license.checkout': { op: 1, feature: 1, product: 1, ...CHECKOUT },
   'lock.acquire': { op: 1, locks: { name: 1, mode: 1 }, reentrant: 1 },
   'semaphore.acquire': { op: 1, name: 1, permits: 1, total: 1 },
-  'sequence.reserve': { ...COUNTER, ttlMs: 1 },
+  'sequence.reserve': { ...COUNTER, ttlMs: 1, doubts: 1 },
   'sequence.next': { ...COUNTER, count: 1 },
 }
 
@@ -119,7 +157,12 @@ const EMERGENCY: NamesOf<EmergencyOptions> = {
   wallMs: 1,
 }
 export const CONNECT: NamesOf<SessionOptions & CallOptions> = { ...SESSION, ...CALL }
-export const CONNECTOR: NamesOf<ConnectorOptions> = { ...SESSION, patienceMs: 1, failFast: 1, emergency: EMERGENCY }
+export const CONNECTOR: NamesOf<ConnectorOptions> = {
+  ...SESSION,
+  patienceMs: 1,
+  failFast: 1,
+  emergency: EMERGENCY,
+}
 export const ADMIN: NamesOf<AdminOptions> = { ...CONNECTION, deadlineMs: 1, keepAliveMs: 1, onDenied: 1 }
 export const WATCH: NamesOf<WatchOptions> = { namespace: 1, kinds: 1, prefix: 1, fromRevision: 1, signal: 1 }
 export const EMPTY_NAMESPACE: NamesOf<EmptyNamespaceOptions> = { products: 1, date: 1 }
@@ -135,7 +178,9 @@ export function checkOptions(operation: string, options: unknown, names: Names):
   if (isObject && !Array.isArray(options) && !(options instanceof AbortSignal)) {
     const unknown = findUnknown(options, names, '')
     if (unknown === undefined) return
-    throw new InvalidRequestError(operation, describe(unknown), { detail: { ...unknown, value: 'an unknown option' } })
+    throw new InvalidRequestError(operation, describe(unknown), {
+      detail: { ...unknown, value: 'an unknown option' },
+    })
   }
   const kind = Array.isArray(options) ? 'a list' : isObject ? 'an AbortSignal' : 'a text'
   const value = isObject || typeof options === 'string' ? kind : String(options)
@@ -162,7 +207,8 @@ interface Unknown {
 function findUnknown(options: unknown, names: Names, path: string): Unknown | undefined {
   if (typeof options !== 'object') return undefined
   for (const name in options) {
-    if (!Object.hasOwn(names, name)) return { field: path + name, expected: `one of ${Object.keys(names).join(', ')}` }
+    if (!Object.hasOwn(names, name))
+      return { field: path + name, expected: `one of ${Object.keys(names).join(', ')}` }
     const inner = names[name]!
     if (inner === 1) continue
     const value: unknown = options[name as never]

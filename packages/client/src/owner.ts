@@ -1,8 +1,19 @@
-import { BLOCK, BORROW, CALL, CHAIN, LEASE, LICENSE, LOCK, SEMAPHORE, SEQUENCE, checkOptions } from './known-options.ts'
 import { type Bundle, type BundlePart, checkParts, takeBundle, withDistinctLocks } from './bundle.ts'
 import { RefusedError } from './errors.ts'
 import { holdingsOf } from './holding/holdings.ts'
 import { whileHeld } from './holding/while-held.ts'
+import {
+  BLOCK,
+  BORROW,
+  CALL,
+  CHAIN,
+  checkOptions,
+  LEASE,
+  LICENSE,
+  LOCK,
+  SEMAPHORE,
+  SEQUENCE,
+} from './known-options.ts'
 import { besideLicense } from './licenses/beside-license.ts'
 import { type Borrowed, type BorrowOptions, borrowUnit } from './licenses/borrow.ts'
 import { checkoutOf, Grant, Lease, type LicenseOptions, type Wanted } from './licenses/license.ts'
@@ -10,6 +21,7 @@ import { type Code, takeCode } from './locks/code.ts'
 import type { BlockOptions, Lock, LockOptions } from './locks/lock.ts'
 import { Semaphore } from './locks/semaphore.ts'
 import { runBlock, takeHandle } from './locks/take-lock.ts'
+import { type ChainOptions, reserveInChain } from './numbers/chain.ts'
 import { type Reservation, Sequence, type SequenceTerms } from './numbers/sequence.ts'
 import { anySignal } from './runtime/any-signal.ts'
 import { releaseAtEnd } from './runtime/disposal.ts'
@@ -79,7 +91,7 @@ export class Owner {
    * Issues the next number of a chained sequence, in which each document contains the hash of the previous document.
    * `work` creates the document and returns its hash. Other callers wait in a queue until then. If `work` fails, the
    * next caller gets the same number, unless the document was already sent (`depart`). In that case, the number must
-   * first be confirmed or rolled back.
+   * first be confirmed or rolled back. The same holds after a crash, unless the option `hashOf` can tell what has happened.
    *
    * @example
    * await owner.chain('ft', { company: '01' }, async (number) => {
@@ -91,7 +103,7 @@ export class Owner {
    */
   async chain(
     name: string,
-    options: SequenceTerms & Pick<LockOptions, 'waitMs' | 'signal' | 'within'>,
+    options: ChainOptions,
     work: (number: Reservation) => Promise<string>,
   ): Promise<Reservation> {
     checkOptions('chain', options, CHAIN)
@@ -102,7 +114,8 @@ export class Owner {
     return this.withLock(
       `sequence ${name}`,
       async () => {
-        const number = await new Sequence(this.#caller, this.name, name, options).reserve()
+        const sequence = new Sequence(this.#caller, this.name, name, options)
+        const number = await reserveInChain(sequence, options.hashOf)
         let hash: string
         try {
           hash = await work(number)
@@ -183,7 +196,11 @@ export class Owner {
    *
    * @throws RefusedError `exhausted` if no unit is free, or another cause for refusing a license
    */
-  async lease(product: number, max = 0, options: CallOptions & { readonly host?: string } = {}): Promise<Lease> {
+  async lease(
+    product: number,
+    max = 0,
+    options: CallOptions & { readonly host?: string } = {},
+  ): Promise<Lease> {
     checkOptions('license.lease', options, LEASE)
     return hold(
       this.#caller,
@@ -226,7 +243,10 @@ export class Owner {
    *
    * @throws RefusedError with the cause of the refused part; `detail.part` is the index of that part
    */
-  async bundle<const P extends readonly BundlePart[]>(parts: P, options: CallOptions = {}): Promise<Bundle<P>> {
+  async bundle<const P extends readonly BundlePart[]>(
+    parts: P,
+    options: CallOptions = {},
+  ): Promise<Bundle<P>> {
     checkOptions('bundle', options, CALL)
     checkParts(parts)
     const distinct = withDistinctLocks(parts)

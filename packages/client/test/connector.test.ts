@@ -63,7 +63,10 @@ for (const failFast of [true, false]) {
     const first = tranca.owner('u').lock('a')
     world.stall(6_000)
     const second = tranca.owner('u').lock('b')
-    t.strictSame((await world.until(Promise.all([first, second]))).map(({ isHeld }) => isHeld), [true, true])
+    t.strictSame(
+      (await world.until(Promise.all([first, second]))).map(({ isHeld }) => isHeld),
+      [true, true],
+    )
     await world.until(tranca.close())
   })
 }
@@ -78,7 +81,10 @@ await t.test('a program that retries at once lets the connector come back', asyn
   }
   await t.rejects(world.until(tranca.owner('u').lock('a')), { code: 'unreachable' })
   let hasFailed = false
-  const next = tranca.owner('u').lock('a').catch(() => (hasFailed = true))
+  const next = tranca
+    .owner('u')
+    .lock('a')
+    .catch(() => (hasFailed = true))
   await new Promise(setImmediate)
   t.equal(hasFailed, false, 'the error comes from a timer, so the event loop turns')
   t.equal(await world.until(next, 10), true)

@@ -66,12 +66,21 @@ await t.test('an unknown option of a call is refused before anything is sent', a
   await world.until(tranca.close())
 })
 
-await t.test('a known option may be undefined, and a chain takes those of a sequence and a lock', async (t) => {
-  const { world, reach } = fakeCluster()
-  const tranca = new Connector({ ...reach, namespace: 'test', tls: undefined, emergency: undefined })
-  const options = { company: '01', branch: undefined, signal: undefined, within: undefined, user: undefined }
-  t.equal(await world.until(tranca.withLock('a', work, options)), 'done')
-  const chained = await world.until(tranca.owner('ana').chain('nf', { spec: {}, waitMs: 100 }, work))
-  t.equal(chained.value, '000000001')
-  await world.until(tranca.close())
-})
+await t.test(
+  'a known option may be undefined, and a chain takes those of a sequence and a lock',
+  async (t) => {
+    const { world, reach } = fakeCluster()
+    const tranca = new Connector({ ...reach, namespace: 'test', tls: undefined, emergency: undefined })
+    const options = {
+      company: '01',
+      branch: undefined,
+      signal: undefined,
+      within: undefined,
+      user: undefined,
+    }
+    t.equal(await world.until(tranca.withLock('a', work, options)), 'done')
+    const chained = await world.until(tranca.owner('ana').chain('nf', { spec: {}, waitMs: 100 }, work))
+    t.equal(chained.value, '000000001')
+    await world.until(tranca.close())
+  },
+)

@@ -1,4 +1,3 @@
-import { WATCH, checkOptions } from '../known-options.ts'
 import type { AdminName, CommandName, LocalName, ReadName, ServerEvent } from '@tranca/protocol'
 import {
   AbortedError,
@@ -10,6 +9,7 @@ import {
   RefusedError,
   TrancaError,
 } from '../errors.ts'
+import { checkOptions, WATCH } from '../known-options.ts'
 import { delayMaxMs } from '../limits.ts'
 import {
   type AnyOperation,

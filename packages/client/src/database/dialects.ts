@@ -427,6 +427,8 @@ function postgresql(name: string, condition: string, server: string): Dialect {
   )
 }
 
+export const SHOW_WARNINGS = 'SHOW WARNINGS'
+
 /**
  * Builds a dialect for MySQL or MariaDB. It relies on InnoDB's locking reads, which see only committed rows at every
  * isolation level.
@@ -465,7 +467,7 @@ function innodb(
       autocommitOn: 'SET autocommit = 1',
       mark: 'SAVEPOINT tranca_mark',
       verify: 'RELEASE SAVEPOINT tranca_mark',
-      warnings: 'SHOW WARNINGS',
+      warnings: SHOW_WARNINGS,
       rollbackToMark: 'ROLLBACK TO SAVEPOINT tranca_mark',
       use: `INSERT IGNORE INTO tranca_numbers ${NAMES} VALUES (${USED})`,
       useMany: `INSERT IGNORE INTO tranca_numbers ${NAMES} VALUES {rows}`,

@@ -11,7 +11,10 @@ const INCOMPLETE = '1196'
  * Returns true if the rollback that has just run on this connection has left rows behind. Returns false if the
  * connection does not answer, because the caller must get the transaction's own error.
  */
-export async function wasIncomplete(connection: Connection, { warnings }: Dialect): Promise<boolean> {
+export async function wasIncomplete(
+  connection: Connection,
+  { warnings }: Pick<Dialect, 'warnings'>,
+): Promise<boolean> {
   if (warnings === '') return false
   const rows = await select(connection, warnings).catch(() => [])
   return rows.some(([, code]) => code === INCOMPLETE)

@@ -1,5 +1,5 @@
-import { CALL, checkOptions, DRAW } from '../known-options.ts'
 import { RefusedError } from '../errors.ts'
+import { CALL, checkOptions, DRAW } from '../known-options.ts'
 import { type Reservation, Sequence, type SequenceTerms } from '../numbers/sequence.ts'
 import type { Caller, CallOptions } from '../session/caller.ts'
 

@@ -1,5 +1,5 @@
-import { checkOptions, NUMBERS, SCOPE } from '../known-options.ts'
 import { TrancaError } from '../errors.ts'
+import { checkOptions, NUMBERS, SCOPE } from '../known-options.ts'
 import type { NameScope } from '../locks/scoped-name.ts'
 import type { Reservation, Sequence, SequenceNumber } from '../numbers/sequence.ts'
 import type { Clock } from '../runtime/clock.ts'

@@ -192,7 +192,7 @@ export class Transaction {
   }
 
   /** Asks the database with `isIncomplete` whether the rollback leaves rows behind, if a number was drawn. */
-  async checkRollback(isIncomplete: typeof wasIncomplete): Promise<void> {
+  async checkRollback(isIncomplete: typeof willBeIncomplete): Promise<void> {
     if (this.#rows.length > 0) this.#isIncomplete ||= await isIncomplete(this.connection, this.table.dialect)
   }
 

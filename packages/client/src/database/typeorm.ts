@@ -110,7 +110,7 @@ function transactionFor(numbers: unknown, given: Foreign): TypeOrmTransaction {
     const expected = `one of ${DRIVERS.join(', ')}; with others, use numbers.transaction`
     throw new TrancaError('invalid', `DataSource: the type ${options.type}: expected ${expected}`)
   }
-  return transactionOf(runner, (message) => logger.log('warn', message, runner))
+  return transactionOf(runner, options.type !== 'postgres', (message) => logger.log('warn', message, runner))
 }
 
 function invalid(field: string, given: Foreign, expected: string): TrancaError {

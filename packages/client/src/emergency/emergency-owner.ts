@@ -1,7 +1,7 @@
-import { CALL, LICENSE, checkOptions } from '../known-options.ts'
 import type { Bundle, BundlePart } from '../bundle.ts'
 import { RefusedError, SessionLostError } from '../errors.ts'
 import { isRevocation } from '../holding/loss.ts'
+import { CALL, checkOptions, LICENSE } from '../known-options.ts'
 import { checkoutOf, Grant, type LicenseOptions, type Wanted } from '../licenses/license.ts'
 import { type AnyRequest, checkEncodable } from '../operations.ts'
 import { Owner } from '../owner.ts'

@@ -1,5 +1,5 @@
-import { CALL, checkOptions } from '../known-options.ts'
 import { RefusedError } from '../errors.ts'
+import { CALL, checkOptions } from '../known-options.ts'
 import type { Caller, CallOptions } from '../session/caller.ts'
 
 export interface BorrowOptions extends CallOptions {

@@ -1,5 +1,5 @@
-import { CALL, SEAT, checkOptions } from '../known-options.ts'
 import type { Emergency } from '../emergency/emergency.ts'
+import { CALL, checkOptions, SEAT } from '../known-options.ts'
 import { checkEncodable, type RequestOf, type ResultOf } from '../operations.ts'
 import { checkCallOptions } from '../session/call-options.ts'
 import type { Caller, CallOptions } from '../session/caller.ts'

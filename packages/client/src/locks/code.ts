@@ -1,10 +1,10 @@
-import { CALL, checkOptions } from '../known-options.ts'
 import { RefusedError } from '../errors.ts'
 import { Ending } from '../holding/ending.ts'
 import { Held } from '../holding/held.ts'
 import type { Holding } from '../holding/holding.ts'
 import { type Holdings, holdingsOf } from '../holding/holdings.ts'
 import { refusalOfLost } from '../holding/loss.ts'
+import { CALL, checkOptions } from '../known-options.ts'
 import { releaseAtEnd } from '../runtime/disposal.ts'
 import type { Caller, CallOptions } from '../session/caller.ts'
 

@@ -1,8 +1,8 @@
-import { CALL, checkOptions, LOCK_LEASE, WAIT } from '../known-options.ts'
 import { createHash } from 'node:crypto'
 import { limits } from '@tranca/protocol'
 import { InvalidRequestError, RefusedError } from '../errors.ts'
 import { isTrancaError } from '../known-errors.ts'
+import { CALL, checkOptions, LOCK_LEASE, WAIT } from '../known-options.ts'
 import {
   type AnyRequest,
   checkEncodable,

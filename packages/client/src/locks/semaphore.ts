@@ -1,9 +1,9 @@
-import { CALL, WAIT, checkOptions } from '../known-options.ts'
 import { Ending } from '../holding/ending.ts'
 import { Held } from '../holding/held.ts'
 import type { Holding } from '../holding/holding.ts'
 import { holdingsOf } from '../holding/holdings.ts'
 import { refusalOfLost } from '../holding/loss.ts'
+import { CALL, checkOptions, WAIT } from '../known-options.ts'
 import { releaseAtEnd } from '../runtime/disposal.ts'
 import { type Caller, type CallOptions, hold } from '../session/caller.ts'
 

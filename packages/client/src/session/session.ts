@@ -280,7 +280,8 @@ export class Session extends EventEmitter<SessionEvents> implements Caller {
     })
     outage?.watch(
       answer,
-      () => pending && this.#requests.giveUp(pending, this.unreachable(answeredAs(request), outage.patienceMs)),
+      () =>
+        pending && this.#requests.giveUp(pending, this.unreachable(answeredAs(request), outage.patienceMs)),
     )
     return this.#keepProcessRunning(answer)
   }
