@@ -37,6 +37,7 @@ namespace Tranca
         internal string ReadUsed;
         internal string Recovered;
         internal string ReturningEpoch;
+        internal string RollbackToMark;
         internal string Server;
         internal string Started;
         internal string Timeline;
@@ -46,6 +47,7 @@ namespace Tranca
         internal string UseAndPlace;
         internal string UseMany;
         internal string Verify;
+        internal string Warnings;
 
         internal static readonly Dialect[] All =
         {
@@ -85,6 +87,7 @@ namespace Tranca
                 ReadUsed = "SELECT CAST(reservation AS VARCHAR(20)) AS reservation FROM tranca_numbers WHERE counter = :counter AND serial_no = :value AND aborted = 0",
                 Recovered = "SELECT COALESCE(CAST(date_part('epoch', pg_stat_get_bgwriter_stat_reset_time()) * 1000000 AS bigint), 0) AS found",
                 ReturningEpoch = "RETURNING (SELECT CAST(system_identifier AS text) FROM pg_control_system()) AS place_server, CAST(current_database() AS text) AS place_catalog, COALESCE(LEFT((pg_identify_object(CAST('pg_class' AS regclass), to_regclass('tranca_numbers'), 0)).schema, 64), '#') AS place_schema, COALESCE(CAST(txid_current_if_assigned() AS text), 'none') AS place_transaction, CONCAT_WS(' ', CAST(date_part('epoch', pg_postmaster_start_time()) * 1000000 AS bigint), CAST(date_part('epoch', clock_timestamp()) * 1000000 AS bigint), '-', CAST(CAST(xmin AS text) = CAST(txid_current() & 4294967295 AS text) AS int)) AS server_epoch",
+                RollbackToMark = "",
                 Server = "SELECT 0 AS is_read_only, COALESCE(host(inet_server_addr()), 'local') || '/' || current_setting('port') AS server_address, current_database() || '/' || COALESCE(LEFT((pg_identify_object(CAST('pg_class' AS regclass), to_regclass('tranca_numbers'), 0)).schema, 64), '#') AS server_catalog",
                 Started = "SELECT CASE WHEN pg_is_in_recovery() THEN '-' ELSE (SELECT CAST(system_identifier AS text) FROM pg_control_system()) || '/' || UPPER(RIGHT(to_hex(CAST(date_part('epoch', pg_postmaster_start_time()) * 1000 AS bigint)), 8)) END AS timeline",
                 Timeline = "SELECT CASE WHEN pg_is_in_recovery() THEN '-' ELSE (SELECT CAST(system_identifier AS text) FROM pg_control_system()) || '/' || LEFT(pg_walfile_name(pg_current_wal_lsn()), 8) END AS timeline",
@@ -94,6 +97,7 @@ namespace Tranca
                 UseAndPlace = "INSERT INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) VALUES (:counter, :value, :reservation, 0, :reservedMs) ON CONFLICT DO NOTHING RETURNING (SELECT CAST(system_identifier AS text) FROM pg_control_system()) AS place_server, CAST(current_database() AS text) AS place_catalog, COALESCE(LEFT((pg_identify_object(CAST('pg_class' AS regclass), to_regclass('tranca_numbers'), 0)).schema, 64), '#') AS place_schema, COALESCE(CAST(txid_current_if_assigned() AS text), 'none') AS place_transaction",
                 UseMany = "INSERT INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) VALUES {rows} ON CONFLICT DO NOTHING",
                 Verify = "",
+                Warnings = "",
             },
             new Dialect
             {
@@ -131,6 +135,7 @@ namespace Tranca
                 ReadUsed = "SELECT CAST(reservation AS VARCHAR(20)) AS reservation FROM tranca_numbers WHERE counter = :counter AND serial_no = :value AND aborted = 0",
                 Recovered = "SELECT COALESCE(CAST(date_part('epoch', pg_stat_get_bgwriter_stat_reset_time()) * 1000000 AS bigint), 0) AS found",
                 ReturningEpoch = "RETURNING '-' AS place_server, CAST(current_database() AS text) AS place_catalog, COALESCE(LEFT((pg_identify_object(CAST('pg_class' AS regclass), to_regclass('tranca_numbers'), 0)).schema, 64), '#') AS place_schema, COALESCE(CAST(txid_current_if_assigned() AS text), 'none') AS place_transaction, CONCAT_WS(' ', CAST(date_part('epoch', pg_postmaster_start_time()) * 1000000 AS bigint), CAST(date_part('epoch', clock_timestamp()) * 1000000 AS bigint), '-', CAST(CAST(xmin AS text) = CAST(txid_current() & 4294967295 AS text) AS int)) AS server_epoch",
+                RollbackToMark = "",
                 Server = "SELECT 0 AS is_read_only, COALESCE(host(inet_server_addr()), 'local') || '/' || current_setting('port') AS server_address, current_database() || '/' || COALESCE(LEFT((pg_identify_object(CAST('pg_class' AS regclass), to_regclass('tranca_numbers'), 0)).schema, 64), '#') AS server_catalog",
                 Started = "SELECT CASE WHEN pg_is_in_recovery() THEN '-' ELSE '-' || '/' || UPPER(RIGHT(to_hex(CAST(date_part('epoch', pg_postmaster_start_time()) * 1000 AS bigint)), 8)) END AS timeline",
                 Timeline = "SELECT CASE WHEN pg_is_in_recovery() THEN '-' ELSE '-' || '/' || LEFT(pg_walfile_name(pg_current_wal_lsn()), 8) END AS timeline",
@@ -140,6 +145,7 @@ namespace Tranca
                 UseAndPlace = "INSERT INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) VALUES (:counter, :value, :reservation, 0, :reservedMs) ON CONFLICT DO NOTHING RETURNING '-' AS place_server, CAST(current_database() AS text) AS place_catalog, COALESCE(LEFT((pg_identify_object(CAST('pg_class' AS regclass), to_regclass('tranca_numbers'), 0)).schema, 64), '#') AS place_schema, COALESCE(CAST(txid_current_if_assigned() AS text), 'none') AS place_transaction",
                 UseMany = "INSERT INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) VALUES {rows} ON CONFLICT DO NOTHING",
                 Verify = "",
+                Warnings = "",
             },
             new Dialect
             {
@@ -177,6 +183,7 @@ namespace Tranca
                 ReadUsed = "SELECT CAST(reservation AS CHAR(20)) AS reservation FROM tranca_numbers WHERE counter = :counter AND serial_no = :value AND aborted = 0 LOCK IN SHARE MODE NOWAIT",
                 Recovered = "",
                 ReturningEpoch = "/*M!100500 RETURNING RIGHT(CONCAT(@@hostname, '/', @@port), 64) AS place_server, COALESCE(DATABASE(), '#') AS place_catalog, '-' AS place_schema, CASE WHEN @@in_transaction = 1 THEN 'open' ELSE 'none' END AS place_transaction, CONCAT_WS(' ', CONCAT_WS('/', REPLACE(@@hostname, ' ', '_'), @@port, UUID_SHORT() >> 24), 0, CONCAT(CONNECTION_ID(), '/', @@autocommit, '/', (SELECT CONCAT(SUM(IF(variable_name IN ('COM_BEGIN', 'COM_COMMIT', 'COM_ROLLBACK', 'COM_XA_START', IF(@@autocommit, '', 'HANDLER_ROLLBACK')), variable_value, 0)), ' ', SUM(IF(variable_name IN ('COM_SAVEPOINT'), variable_value, 0)) = SUM(IF(variable_name IN ('COM_RELEASE_SAVEPOINT'), variable_value, 0))) FROM information_schema.session_status WHERE variable_name IN ('COM_BEGIN', 'COM_COMMIT', 'COM_ROLLBACK', 'COM_XA_START', IF(@@autocommit, '', 'HANDLER_ROLLBACK'), 'COM_SAVEPOINT', 'COM_RELEASE_SAVEPOINT')))) AS server_epoch */",
+                RollbackToMark = "ROLLBACK TO SAVEPOINT tranca_mark",
                 Server = "SELECT CASE WHEN CONCAT(@@read_only) IN ('0', 'OFF') AND CONCAT(@@innodb_read_only) IN ('0', 'OFF') THEN 0 ELSE 1 END AS is_read_only, CONCAT(@@hostname, '/', @@port) AS server_address, COALESCE(DATABASE(), '#') AS server_catalog FROM DUAL FOR UPDATE",
                 Started = "",
                 Timeline = "SELECT RIGHT(CONCAT(@@hostname, '/', @@port), 64) AS timeline",
@@ -186,6 +193,7 @@ namespace Tranca
                 UseAndPlace = "INSERT IGNORE INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) VALUES (:counter, :value, :reservation, 0, :reservedMs) /*M!100500 RETURNING RIGHT(CONCAT(@@hostname, '/', @@port), 64) AS place_server, COALESCE(DATABASE(), '#') AS place_catalog, '-' AS place_schema, CASE WHEN @@in_transaction = 1 THEN 'open' ELSE 'none' END AS place_transaction */",
                 UseMany = "INSERT IGNORE INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) VALUES {rows}",
                 Verify = "RELEASE SAVEPOINT tranca_mark",
+                Warnings = "SHOW WARNINGS",
             },
             new Dialect
             {
@@ -223,6 +231,7 @@ namespace Tranca
                 ReadUsed = "SELECT CAST(reservation AS CHAR(20)) AS reservation FROM tranca_numbers WHERE counter = :counter AND serial_no = :value AND aborted = 0 FOR SHARE NOWAIT",
                 Recovered = "",
                 ReturningEpoch = "",
+                RollbackToMark = "ROLLBACK TO SAVEPOINT tranca_mark",
                 Server = "SELECT CASE WHEN CONCAT(@@read_only) IN ('0', 'OFF') AND CONCAT(@@innodb_read_only) IN ('0', 'OFF') THEN 0 ELSE 1 END AS is_read_only, CONCAT(@@hostname, '/', @@port) AS server_address, COALESCE(DATABASE(), '#') AS server_catalog FROM DUAL FOR UPDATE",
                 Started = "",
                 Timeline = "SELECT @@server_uuid AS timeline",
@@ -232,6 +241,7 @@ namespace Tranca
                 UseAndPlace = "",
                 UseMany = "INSERT IGNORE INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) VALUES {rows}",
                 Verify = "RELEASE SAVEPOINT tranca_mark",
+                Warnings = "SHOW WARNINGS",
             },
             new Dialect
             {
@@ -269,6 +279,7 @@ namespace Tranca
                 ReadUsed = "SELECT CAST(reservation AS CHAR(20)) AS reservation FROM tranca_numbers WHERE counter = :counter AND serial_no = :value AND aborted = 0 LOCK IN SHARE MODE",
                 Recovered = "",
                 ReturningEpoch = "",
+                RollbackToMark = "ROLLBACK TO SAVEPOINT tranca_mark",
                 Server = "SELECT CASE WHEN CONCAT(@@read_only) IN ('0', 'OFF') AND CONCAT(@@innodb_read_only) IN ('0', 'OFF') THEN 0 ELSE 1 END AS is_read_only, CONCAT(@@hostname, '/', @@port) AS server_address, COALESCE(DATABASE(), '#') AS server_catalog FROM DUAL FOR UPDATE",
                 Started = "",
                 Timeline = "SELECT @@server_uuid AS timeline",
@@ -278,6 +289,7 @@ namespace Tranca
                 UseAndPlace = "",
                 UseMany = "INSERT IGNORE INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) VALUES {rows}",
                 Verify = "RELEASE SAVEPOINT tranca_mark",
+                Warnings = "SHOW WARNINGS",
             },
             new Dialect
             {
@@ -315,6 +327,7 @@ namespace Tranca
                 ReadUsed = "SELECT CAST(reservation AS TEXT) AS reservation FROM tranca_numbers WHERE counter = :counter AND serial_no = :value AND aborted = 0",
                 Recovered = "",
                 ReturningEpoch = "",
+                RollbackToMark = "",
                 Server = "",
                 Started = "",
                 Timeline = "",
@@ -324,6 +337,7 @@ namespace Tranca
                 UseAndPlace = "",
                 UseMany = "INSERT OR IGNORE INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) VALUES {rows}",
                 Verify = "RELEASE SAVEPOINT tranca_mark",
+                Warnings = "",
             },
             new Dialect
             {
@@ -361,6 +375,7 @@ namespace Tranca
                 ReadUsed = "SELECT CAST(reservation AS VARCHAR(20)) AS reservation FROM tranca_numbers WITH (READCOMMITTEDLOCK, NOWAIT) WHERE counter = CAST(:counter AS VARCHAR(100)) AND serial_no = CAST(:value AS VARCHAR(64)) AND aborted = 0",
                 Recovered = "",
                 ReturningEpoch = "",
+                RollbackToMark = "",
                 Server = "SELECT 0 AS is_read_only, CAST(SERVERPROPERTY('ServerName') AS VARCHAR(64)) AS server_address, CONCAT(CONCAT(CAST(DB_NAME() AS VARCHAR(64)), '/'), COALESCE(CAST(OBJECT_SCHEMA_NAME(OBJECT_ID('tranca_numbers')) AS VARCHAR(64)), '#')) AS server_catalog",
                 Started = "",
                 Timeline = "SELECT CAST(SERVERPROPERTY('ServerName') AS VARCHAR(64)) AS timeline",
@@ -370,6 +385,7 @@ namespace Tranca
                 UseAndPlace = "",
                 UseMany = "",
                 Verify = "",
+                Warnings = "",
             },
             new Dialect
             {
@@ -407,6 +423,7 @@ namespace Tranca
                 ReadUsed = "SELECT CAST(reservation AS VARCHAR(20)) AS reservation FROM tranca_numbers WHERE counter = :counter AND serial_no = :value AND aborted = 0",
                 Recovered = "",
                 ReturningEpoch = "",
+                RollbackToMark = "",
                 Server = "SELECT 0 AS is_read_only, SYS_CONTEXT('USERENV', 'DB_UNIQUE_NAME') AS server_address, CONCAT(CONCAT(SUBSTR(SYS_CONTEXT('USERENV', 'CON_NAME'), 1, 64), '/'), SUBSTR(SYS_CONTEXT('USERENV', 'CURRENT_SCHEMA'), 1, 64)) AS server_catalog FROM dual",
                 Started = "",
                 Timeline = "SELECT SYS_CONTEXT('USERENV', 'DB_UNIQUE_NAME') AS timeline FROM dual",
@@ -416,6 +433,7 @@ namespace Tranca
                 UseAndPlace = "",
                 UseMany = "",
                 Verify = "",
+                Warnings = "",
             },
             new Dialect
             {
@@ -453,6 +471,7 @@ namespace Tranca
                 ReadUsed = "SELECT reservation FROM tranca_numbers WHERE counter = :counter AND serial_no = :value AND aborted = 0",
                 Recovered = "",
                 ReturningEpoch = "",
+                RollbackToMark = "",
                 Server = "",
                 Started = "",
                 Timeline = "",
@@ -462,6 +481,7 @@ namespace Tranca
                 UseAndPlace = "",
                 UseMany = "",
                 Verify = "",
+                Warnings = "",
             },
         };
     }

@@ -17,6 +17,8 @@ class Dialect(NamedTuple):
     autocommit_on: str
     mark: str
     verify: str
+    warnings: str
+    rollback_to_mark: str
     use_and_place: str
     use_many: str
     list_rows: str
@@ -66,6 +68,8 @@ DIALECTS = [
         autocommit_on="",
         mark="",
         verify="",
+        warnings="",
+        rollback_to_mark="",
         use_and_place="INSERT INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) VALUES (:counter, :value, :reservation, 0, :reservedMs) ON CONFLICT DO NOTHING RETURNING (SELECT CAST(system_identifier AS text) FROM pg_control_system()) AS place_server, CAST(current_database() AS text) AS place_catalog, COALESCE(LEFT((pg_identify_object(CAST('pg_class' AS regclass), to_regclass('tranca_numbers'), 0)).schema, 64), '#') AS place_schema, COALESCE(CAST(txid_current_if_assigned() AS text), 'none') AS place_transaction",
         use_many="INSERT INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) VALUES {rows} ON CONFLICT DO NOTHING",
         list_rows="SELECT serial_no, CAST(reservation AS VARCHAR(20)) AS reservation, CAST(aborted AS VARCHAR(20)) AS aborted FROM tranca_numbers WHERE counter = {counter} AND serial_no IN ({values})",
@@ -113,6 +117,8 @@ DIALECTS = [
         autocommit_on="",
         mark="",
         verify="",
+        warnings="",
+        rollback_to_mark="",
         use_and_place="INSERT INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) VALUES (:counter, :value, :reservation, 0, :reservedMs) ON CONFLICT DO NOTHING RETURNING '-' AS place_server, CAST(current_database() AS text) AS place_catalog, COALESCE(LEFT((pg_identify_object(CAST('pg_class' AS regclass), to_regclass('tranca_numbers'), 0)).schema, 64), '#') AS place_schema, COALESCE(CAST(txid_current_if_assigned() AS text), 'none') AS place_transaction",
         use_many="INSERT INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) VALUES {rows} ON CONFLICT DO NOTHING",
         list_rows="SELECT serial_no, CAST(reservation AS VARCHAR(20)) AS reservation, CAST(aborted AS VARCHAR(20)) AS aborted FROM tranca_numbers WHERE counter = {counter} AND serial_no IN ({values})",
@@ -160,6 +166,8 @@ DIALECTS = [
         autocommit_on="SET autocommit = 1",
         mark="SAVEPOINT tranca_mark",
         verify="RELEASE SAVEPOINT tranca_mark",
+        warnings="SHOW WARNINGS",
+        rollback_to_mark="ROLLBACK TO SAVEPOINT tranca_mark",
         use_and_place="INSERT IGNORE INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) VALUES (:counter, :value, :reservation, 0, :reservedMs) /*M!100500 RETURNING RIGHT(CONCAT(@@hostname, '/', @@port), 64) AS place_server, COALESCE(DATABASE(), '#') AS place_catalog, '-' AS place_schema, CASE WHEN @@in_transaction = 1 THEN 'open' ELSE 'none' END AS place_transaction */",
         use_many="INSERT IGNORE INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) VALUES {rows}",
         list_rows="SELECT serial_no, CAST(reservation AS CHAR(20)) AS reservation, CAST(aborted AS CHAR(20)) AS aborted FROM tranca_numbers WHERE counter = {counter} AND serial_no IN ({values})",
@@ -207,6 +215,8 @@ DIALECTS = [
         autocommit_on="SET autocommit = 1",
         mark="SAVEPOINT tranca_mark",
         verify="RELEASE SAVEPOINT tranca_mark",
+        warnings="SHOW WARNINGS",
+        rollback_to_mark="ROLLBACK TO SAVEPOINT tranca_mark",
         use_and_place="",
         use_many="INSERT IGNORE INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) VALUES {rows}",
         list_rows="SELECT serial_no, CAST(reservation AS CHAR(20)) AS reservation, CAST(aborted AS CHAR(20)) AS aborted FROM tranca_numbers WHERE counter = {counter} AND serial_no IN ({values})",
@@ -254,6 +264,8 @@ DIALECTS = [
         autocommit_on="SET autocommit = 1",
         mark="SAVEPOINT tranca_mark",
         verify="RELEASE SAVEPOINT tranca_mark",
+        warnings="SHOW WARNINGS",
+        rollback_to_mark="ROLLBACK TO SAVEPOINT tranca_mark",
         use_and_place="",
         use_many="INSERT IGNORE INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) VALUES {rows}",
         list_rows="SELECT serial_no, CAST(reservation AS CHAR(20)) AS reservation, CAST(aborted AS CHAR(20)) AS aborted FROM tranca_numbers WHERE counter = {counter} AND serial_no IN ({values})",
@@ -301,6 +313,8 @@ DIALECTS = [
         autocommit_on="",
         mark="SAVEPOINT tranca_mark",
         verify="RELEASE SAVEPOINT tranca_mark",
+        warnings="",
+        rollback_to_mark="",
         use_and_place="",
         use_many="INSERT OR IGNORE INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) VALUES {rows}",
         list_rows="SELECT serial_no, CAST(reservation AS TEXT) AS reservation, CAST(aborted AS TEXT) AS aborted FROM tranca_numbers WHERE counter = {counter} AND serial_no IN ({values})",
@@ -348,6 +362,8 @@ DIALECTS = [
         autocommit_on="",
         mark="",
         verify="",
+        warnings="",
+        rollback_to_mark="",
         use_and_place="",
         use_many="",
         list_rows="SELECT serial_no, CAST(reservation AS VARCHAR(20)) AS reservation, CAST(aborted AS VARCHAR(20)) AS aborted FROM tranca_numbers WITH (READCOMMITTEDLOCK, NOWAIT) WHERE counter = {counter} AND serial_no IN ({values})",
@@ -395,6 +411,8 @@ DIALECTS = [
         autocommit_on="",
         mark="",
         verify="",
+        warnings="",
+        rollback_to_mark="",
         use_and_place="",
         use_many="",
         list_rows="SELECT serial_no, CAST(reservation AS VARCHAR(20)) AS reservation, CAST(aborted AS VARCHAR(20)) AS aborted FROM tranca_numbers WHERE counter = {counter} AND serial_no IN ({values})",
@@ -442,6 +460,8 @@ DIALECTS = [
         autocommit_on="",
         mark="",
         verify="",
+        warnings="",
+        rollback_to_mark="",
         use_and_place="",
         use_many="",
         list_rows="SELECT serial_no, reservation, aborted FROM tranca_numbers WHERE counter = {counter} AND serial_no IN ({values})",
