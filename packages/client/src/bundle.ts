@@ -1,5 +1,5 @@
 import { holdingsOf } from './holding/holdings.ts'
-import { BUNDLE_PARTS, checkOptions } from './known-options.ts'
+import { BUNDLE_PARTS, checkOptions, type NamesOf } from './known-options.ts'
 import { Grant } from './licenses/license.ts'
 import { Lock, type LockOptions } from './locks/lock.ts'
 import { exclusiveOf } from './locks/lock-mode.ts'
@@ -102,8 +102,9 @@ function onWire(part: BundlePart): WirePart {
 
 /** Throws if a part of a bundle has an unknown field. The validation of the request reports any other mistake. */
 export function checkParts(parts: readonly BundlePart[]): void {
+  const names: { [Op in BundlePart['op']]: NamesOf<Extract<BundlePart, { op: Op }>> } = BUNDLE_PARTS
   for (const part of Array.isArray(parts) ? (parts as readonly BundlePart[]) : [])
-    if (Object.hasOwn(BUNDLE_PARTS, part?.op)) checkOptions('bundle', part, BUNDLE_PARTS[part.op])
+    if (Object.hasOwn(names, part?.op)) checkOptions<object>('bundle', part, names[part.op])
 }
 
 /**

@@ -1,43 +1,23 @@
 // The names of the options that each call takes. A misspelled option must be an error, because the call would otherwise
-// use the default: another counter, or a wait without end. The type checker keeps each list complete.
+// use the default: another counter, or a wait without end. The type checker refuses a check whose list lacks an option.
 
-import type { AdminOptions } from './admin/admin.ts'
-import type { WatchOptions } from './admin/watch.ts'
-import type { BundlePart } from './bundle.ts'
-import type { ConnectorOptions } from './connector.ts'
-import type { DrawOptions } from './database/named-sequence.ts'
-import type { NumbersOptions } from './database/numbers.ts'
-import type { EmergencyOptions } from './emergency/emergency.ts'
-import type { EmergencyDatabaseOptions } from './emergency/emergency-database.ts'
-import type { EmptyNamespaceOptions } from './empty-namespace.ts'
 import { InvalidRequestError } from './errors.ts'
-import type { BorrowOptions } from './licenses/borrow.ts'
-import type { LicenseAbout, LicenseFor, LicenseOptions } from './licenses/license.ts'
-import type { SeatOptions } from './licenses/seat.ts'
-import { defaultLimits } from './limits.ts'
-import type { BlockOptions, LockOptions, WithLockOptions } from './locks/lock.ts'
-import type { AcquireLeaseOptions, LockLeaseOptions } from './locks/lock-lease.ts'
-import type { NameScope } from './locks/scoped-name.ts'
-import type { AcquireOptions } from './locks/semaphore.ts'
-import type { Reservation, Sequence, SequenceSpec, SequenceTerms } from './numbers/sequence.ts'
-import type { ConnectOptions, SessionOptions } from './options.ts'
-import type { Owner } from './owner.ts'
-import type { CallOptions } from './session/caller.ts'
-import type { TlsOptions } from './transport/tls-transport.ts'
+import { defaultLimits, type Limits } from './limits.ts'
 
 /** Maps the name of each option to 1, or to further names if the option's value is itself an object of options. */
 interface Names {
   readonly [name: string]: 1 | Names
 }
 
-type NamesOf<Options> = Record<keyof NonNullable<Options>, 1 | Names>
-type PartOf<Op> = NamesOf<Extract<BundlePart, { op: Op }>>
+/** The type of `Names` that lack none of the options of `Options`. */
+export type NamesOf<Options> = { readonly [Name in keyof Options]-?: 1 | NamesOf<ItemOf<Options[Name]>> }
+type ItemOf<Value> = Value extends readonly (infer Item)[] ? Item : NonNullable<Value>
 
-export const CALL: NamesOf<CallOptions> = { signal: 1, deadlineMs: 1 }
-export const WAIT: NamesOf<AcquireOptions & AcquireLeaseOptions> = { waitMs: 1, ...CALL }
-export const SCOPE: NamesOf<NameScope> = { company: 1, branch: 1 }
+export const CALL = { signal: 1, deadlineMs: 1 } as const
+export const WAIT = { waitMs: 1, ...CALL } as const
+export const SCOPE = { company: 1, branch: 1 } as const
 
-const SPEC: NamesOf<SequenceSpec> = {
+const SPEC = {
   kind: 1,
   digits: 1,
   width: 1,
@@ -50,57 +30,57 @@ const SPEC: NamesOf<SequenceSpec> = {
   hasPeriodPrefix: 1,
   hasScopePrefix: 1,
   lacksOffset: 1,
-}
-export const SEQUENCE: NamesOf<SequenceTerms> = {
+} as const
+export const SEQUENCE = {
   ...SCOPE,
   period: 1,
   spec: SPEC,
   seedIfAbsent: 1,
   hasDocument: 1,
-}
-export const DRAW: NamesOf<DrawOptions> = { ...SEQUENCE, ...CALL }
-export const CHAIN: NamesOf<Parameters<Owner['chain']>[1]> = {
+} as const
+export const DRAW = { ...SEQUENCE, ...CALL } as const
+export const CHAIN = {
   ...SEQUENCE,
   waitMs: 1,
   signal: 1,
   within: 1,
   hashOf: 1,
-}
-export const RESERVE: NamesOf<Parameters<Sequence['reserve']>[0]> = {
+} as const
+export const RESERVE = {
   ttlMs: 1,
   reuse: 1,
   ...CALL,
   database: 1,
-}
-export const ROLLBACK: NamesOf<Parameters<Reservation['rollback']>[0]> = {
+} as const
+export const ROLLBACK = {
   evidence: 1,
   cause: 1,
   database: 1,
   ...CALL,
-}
-export const NUMBERS: NamesOf<Pick<NumbersOptions, 'onError'>> = { onError: 1 }
+} as const
+export const NUMBERS = { onError: 1 } as const
 
 const ANY_LOCK = { ...WAIT, ...SCOPE, mode: 1, priority: 1, within: 1 } as const
-export const LOCK: NamesOf<LockOptions> = { ...ANY_LOCK, reentrant: 1 }
-export const BLOCK: NamesOf<BlockOptions> = { ...LOCK, guardsRows: 1 }
-export const WITH_LOCK: NamesOf<WithLockOptions> = { ...ANY_LOCK, guardsRows: 1, user: 1 }
-export const LOCK_LEASE: NamesOf<LockLeaseOptions> = { key: 1 }
-export const SEMAPHORE: NamesOf<Parameters<Owner['semaphore']>[1]> = { total: 1 }
+export const LOCK = { ...ANY_LOCK, reentrant: 1 } as const
+export const BLOCK = { ...LOCK, guardsRows: 1 } as const
+export const WITH_LOCK = { ...ANY_LOCK, guardsRows: 1, user: 1 } as const
+export const LOCK_LEASE = { key: 1 } as const
+export const SEMAPHORE = { total: 1 } as const
 
-const CONSUMER: NamesOf<LicenseFor> = { user: 1, group: 1, company: 1, host: 1 }
-const ABOUT: NamesOf<LicenseAbout> = { userName: 1, routine: 1, branch: 1, thread: 1, counted: 1 }
+const CONSUMER = { user: 1, group: 1, company: 1, host: 1 } as const
+const ABOUT = { userName: 1, routine: 1, branch: 1, thread: 1, counted: 1 } as const
 const CHECKOUT = { ...CONSUMER, units: 1, mode: 1, lingerMs: 1, idleMs: 1 } as const
-export const SEAT: NamesOf<SeatOptions> = { ...CONSUMER, about: ABOUT }
-export const LICENSE: NamesOf<LicenseOptions> = {
+export const SEAT = { ...CONSUMER, about: ABOUT } as const
+export const LICENSE = {
   ...CHECKOUT,
   ...WAIT,
   priority: 1,
   about: ABOUT,
   isRequest: 1,
   hostAddress: 1,
-}
-export const LEASE: NamesOf<Parameters<Owner['lease']>[2]> = { host: 1, ...CALL }
-export const BORROW: NamesOf<BorrowOptions> = { user: 1, until: 1, group: 1, ...CALL }
+} as const
+export const LEASE = { host: 1, ...CALL } as const
+export const BORROW = { user: 1, until: 1, group: 1, ...CALL } as const
 
 const COUNTER = {
   op: 1,
@@ -110,16 +90,16 @@ const COUNTER = {
   seedIfAbsent: 1,
   omitted: 1,
 } as const
-export const BUNDLE_PARTS: { readonly [Op in BundlePart['op']]: PartOf<Op> } = {
+export const BUNDLE_PARTS = {
   'license.checkout': { op: 1, feature: 1, product: 1, ...CHECKOUT },
   'lock.acquire': { op: 1, locks: { name: 1, mode: 1 }, reentrant: 1 },
   'semaphore.acquire': { op: 1, name: 1, permits: 1, total: 1 },
   'sequence.reserve': { ...COUNTER, ttlMs: 1, doubts: 1 },
   'sequence.next': { ...COUNTER, count: 1 },
-}
+} as const
 
-const TLS: NamesOf<TlsOptions> = { caFile: 1, certFile: 1, keyFile: 1, ca: 1, cert: 1, key: 1, serverName: 1 }
-const CONNECTION: NamesOf<ConnectOptions> = {
+const TLS = { caFile: 1, certFile: 1, keyFile: 1, ca: 1, cert: 1, key: 1, serverName: 1 } as const
+const CONNECTION = {
   addresses: 1,
   client: 1,
   tls: TLS,
@@ -131,9 +111,9 @@ const CONNECTION: NamesOf<ConnectOptions> = {
   transport: 1,
   clock: 1,
   random: 1,
-  limits: Object.fromEntries(Object.keys(defaultLimits).map((name) => [name, 1])),
-}
-export const SESSION: NamesOf<SessionOptions> = {
+  limits: Object.fromEntries(Object.keys(defaultLimits).map((name) => [name, 1])) as Record<keyof Limits, 1>,
+} as const
+export const SESSION = {
   ...CONNECTION,
   namespace: 1,
   installation: 1,
@@ -144,9 +124,9 @@ export const SESSION: NamesOf<SessionOptions> = {
   codesMax: 1,
   closeTimeoutMs: 1,
   unref: 1,
-}
-const EMERGENCY_DATABASE: NamesOf<EmergencyDatabaseOptions> = { pool: 1, query: 1, sequences: 1 }
-const EMERGENCY: NamesOf<EmergencyOptions> = {
+} as const
+const EMERGENCY_DATABASE = { pool: 1, query: 1, sequences: 1 } as const
+const EMERGENCY = {
   vendorPublicKey: 1,
   file: 1,
   installationId: 1,
@@ -155,17 +135,17 @@ const EMERGENCY: NamesOf<EmergencyOptions> = {
   journal: 1,
   database: EMERGENCY_DATABASE,
   wallMs: 1,
-}
-export const CONNECT: NamesOf<SessionOptions & CallOptions> = { ...SESSION, ...CALL }
-export const CONNECTOR: NamesOf<ConnectorOptions> = {
+} as const
+export const CONNECT = { ...SESSION, ...CALL } as const
+export const CONNECTOR = {
   ...SESSION,
   patienceMs: 1,
   failFast: 1,
   emergency: EMERGENCY,
-}
-export const ADMIN: NamesOf<AdminOptions> = { ...CONNECTION, deadlineMs: 1, keepAliveMs: 1, onDenied: 1 }
-export const WATCH: NamesOf<WatchOptions> = { namespace: 1, kinds: 1, prefix: 1, fromRevision: 1, signal: 1 }
-export const EMPTY_NAMESPACE: NamesOf<EmptyNamespaceOptions> = { products: 1, date: 1 }
+} as const
+export const ADMIN = { ...CONNECTION, deadlineMs: 1, keepAliveMs: 1, onDenied: 1 } as const
+export const WATCH = { namespace: 1, kinds: 1, prefix: 1, fromRevision: 1, signal: 1 } as const
+export const EMPTY_NAMESPACE = { products: 1, date: 1 } as const
 
 /**
  * Throws unless `options` is an object that has only known options. The error message never includes a passed string,
@@ -173,7 +153,7 @@ export const EMPTY_NAMESPACE: NamesOf<EmptyNamespaceOptions> = { products: 1, da
  *
  * @throws InvalidRequestError
  */
-export function checkOptions(operation: string, options: unknown, names: Names): void {
+export function checkOptions<Options>(operation: string, options: Options, names: Names & NoInfer<NamesOf<Options>>): void {
   const isObject = typeof options === 'object' && options !== null
   if (isObject && !Array.isArray(options) && !(options instanceof AbortSignal)) {
     const unknown = findUnknown(options, names, '')
@@ -194,7 +174,7 @@ export function checkOptions(operation: string, options: unknown, names: Names):
  *
  * @throws RangeError, like the other checks of such options
  */
-export function checkConnectOptions(options: object, names: Names): void {
+export function checkConnectOptions<Options>(options: Options, names: Names & NoInfer<NamesOf<Options>>): void {
   const unknown = findUnknown(options, names, '')
   if (unknown !== undefined) throw new RangeError(describe(unknown))
 }

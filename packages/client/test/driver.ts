@@ -31,6 +31,7 @@ interface Request {
   readonly name?: string
   readonly held?: number
   readonly ms?: number
+  readonly waitMs?: number
 }
 
 type Thing = Lock | Permits | Code | Grant | Reservation
@@ -58,24 +59,26 @@ function resolveWith(hosts: Readonly<Record<string, string[]>>): void {
 
 function hold(
   open: Session,
-  { kind, owner = '', name = '', ...options }: Partial<Request>,
+  { kind, owner = '', name = '', waitMs, ...options }: Partial<Request>,
   signal?: AbortSignal,
 ): Promise<Thing> {
   const user = open.owner(owner)
   const asked = { ...options, signal }
-  if (kind === 'lock') return user.lock(name, asked)
-  if (kind === 'semaphore') return user.semaphore(name, { total: 1 }).acquire(1, asked)
+  const waiting = { ...asked, ...(waitMs !== undefined && { waitMs }) }
+  if (kind === 'lock') return user.lock(name, waiting)
+  if (kind === 'semaphore') return user.semaphore(name, { total: 1 }).acquire(1, waiting)
   if (kind === 'code') return user.holdCode(name, asked)
-  if (kind === 'license') return user.license(name, { ...asked, user: owner })
+  if (kind === 'license') return user.license(name, { ...waiting, user: owner })
   return user.sequence(name).reserve(asked)
 }
 
 async function perform({ id, op, cancelable, ...fields }: Request): Promise<object> {
   if (op === 'features') return { hosts: true, standby: true, knocks: true }
   if (op === 'open') {
-    if (fields.hosts !== undefined) resolveWith(fields.hosts)
+    const { hosts, ...options } = fields
+    if (hosts !== undefined) resolveWith(hosts)
     addresses = fields.addresses ?? []
-    session = await connect({ ...fields, standby: true, unref: true, deadlineMs: 50_000 } as never)
+    session = await connect({ ...options, standby: true, unref: true, deadlineMs: 50_000 } as never)
     return { parallel: true, hosts: true, session: session.id }
   }
   if (session === undefined) throw new Error(`${op} before open`)

@@ -17,8 +17,11 @@ export interface DrawOptions extends SequenceTerms, CallOptions {}
 
 /** Returns the `Sequence` object to draw a number from. `given` is either that object or the name of the sequence. */
 export function sequenceOf(caller: Caller, given: Sequence | string, options: DrawOptions): Sequence {
-  checkOptions('draw', options, typeof given === 'string' ? DRAW : CALL)
-  if (typeof given !== 'string') return given
+  if (typeof given !== 'string') {
+    checkOptions<CallOptions>('draw', options, CALL)
+    return given
+  }
+  checkOptions('draw', options, DRAW)
   return new (options.spec === undefined ? DefaultSequence : Sequence)(caller, OWNER, given, options)
 }
 

@@ -9,7 +9,8 @@ async function start(t: Test) {
   const host = scene.world.addHost('erp')
   const options = scene.optionsOf(host)
   const done = <T>(work: Promise<T>) => scene.awaits('a call', work)
-  const admin = openAdmin(options.addresses, options)
+  const { addresses, namespace: _, ttlMs: __, ...network } = options
+  const admin = openAdmin(addresses, network)
   await done(admin.request({ op: 'key.install', file: keyFile(1) }))
   const tranca = new Connector({ ...options, emergency: scene.emergencyOf(host) })
   await done(tranca.session())

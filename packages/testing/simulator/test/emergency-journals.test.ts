@@ -34,7 +34,7 @@ async function start(t: Test) {
     }
     return scene.awaits('a number', work())
   }
-  const { addresses, ...options } = scene.optionsOf(host)
+  const { addresses, namespace: _, ttlMs: __, ...options } = scene.optionsOf(host)
   const admin = openAdmin(addresses, options)
   return {
     ...{ scene, host, erp, admin, events, open, take },

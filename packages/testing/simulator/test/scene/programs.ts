@@ -19,8 +19,8 @@ class ProgramScene extends Outage {
 
   async start(): Promise<void> {
     await this.ready()
-    const options = this.optionsOf(this.#clock)
-    const admin = openAdmin(options.addresses, options)
+    const { addresses, namespace: _, ttlMs: __, ...options } = this.optionsOf(this.#clock)
+    const admin = openAdmin(addresses, options)
     await this.awaits('the key', admin.request({ op: 'key.install', file: keyFile(keySerial) }))
     await this.awaits('the end of the administrator', admin.close())
   }
