@@ -33,7 +33,9 @@ await t.test('simultaneous first draws create one gapless sequence', async (t) =
 })
 
 await t.test('an existing sequence is used as it is, and nothing is reported as ignored', async (t) => {
-  await admin.sequence('nf').define({ width: 3, start: '100', reset: 'year', prefix: 'NF-' })
+  await admin
+    .sequence('nf')
+    .define({ width: 3, start: '100', reset: 'year', utcOffsetMinutes: -180, prefix: 'NF-' })
   t.equal(await post('nf'), 'NF-100')
   const many = await numbers.transaction((_, draw) => draw.many('nf', 2))
   t.strictSame(

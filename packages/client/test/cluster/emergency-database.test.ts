@@ -119,7 +119,7 @@ const old = plain.owner('old')
 await (
   await old.sequence('nf', { spec: { ...spec, prefix: 'FT' }, seedIfAbsent: '000040' }).reserve()
 ).confirm()
-const yearly = { ...spec, reset: 'year', prefix: 'F{yy}-' } as const
+const yearly = { ...spec, reset: 'year', utcOffsetMinutes: -180, prefix: 'F{yy}-' } as const
 for (const branch of ['constant', 'largest', 'other', 'named'])
   await (
     await old.sequence('yearly', { spec: yearly, branch, period: '2025', seedIfAbsent: '000040' }).reserve()
@@ -150,7 +150,14 @@ t.teardown(async () => {
 })
 
 t.test('a listed sequence gives numbers only through the table', async (t) => {
-  const letters = { ...spec, digits: 'soma1', width: 2, start: '99', reset: 'year' } as const
+  const letters = {
+    ...spec,
+    digits: 'soma1',
+    width: 2,
+    start: '99',
+    reset: 'year',
+    utcOffsetMinutes: -180,
+  } as const
   t.equal(await a.invoice({ spec: letters, period: '2025' }, 'order'), '99')
   t.equal(await a.invoice({ branch: '02' }), 'FT000001')
   await t.rejects(old.sequence('nf').reserve(), { code: 'databaseOnly' })

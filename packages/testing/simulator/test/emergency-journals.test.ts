@@ -84,7 +84,7 @@ await t.test('only a number that was rolled back is a gap', async (t) => {
 
 await t.test('a number is settled in its period, or else in the period of its line', async (t) => {
   const { take, open, journal, journals } = await start(t)
-  await take({ spec: { ...SPEC, reset: 'year', prefix: 'FT' } })
+  await take({ spec: { ...SPEC, reset: 'year', utcOffsetMinutes: -180, prefix: 'FT' } })
   const of2024 = { ...issued(''), number: { ...NF, period: '2024', value: '000020' } }
   journal([of2024, issued('9', '2025-12-31T12:00:00.000Z'), issued('000004')])
   await open()
