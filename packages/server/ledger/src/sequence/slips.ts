@@ -93,10 +93,11 @@ function checkPrefixOfDraw(
 export function isSeedLate(
   sequences: Sequences,
   place: CounterLookup,
-  { scope, seedIfAbsent: seed }: Draw,
+  { scope, seedIfAbsent: seed, omitted }: Draw,
 ): boolean {
   const { counter, spec } = place
-  if (counter?.isUnseeded !== true || seed === undefined || seed <= counter.last) return false
+  // A library that does not send `omitted` also sends other values than the largest used number as a seed.
+  if (counter?.isUnseeded !== true || omitted === undefined || seed === undefined || seed <= counter.last) return false
   return (
     isValue(seed, spec.digits, spec.width) &&
     (Boolean(scope.period) || !isOfEarlierPeriod(sequences, place, seed))
