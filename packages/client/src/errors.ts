@@ -159,7 +159,7 @@ function cureOf(operation: string, cause: string, detail: Detail): string {
   if (cause === 'unknownFeature' && /^\d+$/.test(String(detail.feature)))
     return `: a text names a feature; for the product ${detail.feature}, pass a number`
   if (cause === 'chainOpen' && detail.inDoubt === true)
-    return `: it is unknown whether document ${detail.value} was stored. Pass hashOf to chain, or see: tranca sequence in-doubt`
+    return `: it is unknown whether document ${detail.value} was stored. Pass hashOf to chain, or see: tranca sequence list --in-doubt`
   if (cause === 'codesExceeded') return `: the limit codesMax is ${detail.max}`
   if (cause === 'periodClosed') return `: an administrator has closed the period ${detail.period}`
   const takesSpec = operation === 'sequence.reserve' || operation === 'sequence.next'

@@ -304,3 +304,36 @@ await t.test('a command needs its role, and a session belongs to the name that o
     t.match(asked, { status: 403, body: { type: 'denied', needs: 'admin' } }, what)
   }
 })
+
+await t.test('a draw over HTTP has the safe defaults of the libraries', async (t) => {
+  const place = await startPlace(t)
+  const [erp, leaving] = [await new Erp(place).open(), await new Erp(place).open()]
+  const spec = { kind: 'gapless', width: 3 }
+  const reserve = async (body: object, program = erp, name = 'nf') =>
+    (await program.ask('POST', `/v1/sequences/${name}/reserve`, { spec, ...body })).body
+  await reserve({ company: '01' }, leaving)
+  await reserve({ company: '01', reuse: true }, leaving)
+  await erp.ask('DELETE', `/v1/sessions/${leaving.session}`)
+  t.match(
+    [await reserve({ company: '01' }), await reserve({ company: '01' })],
+    [{ value: '002' }, { value: '003' }],
+  )
+  for (const body of [{}, { company: null }])
+    t.match(await reserve(body), { type: 'invalid', field: 'company' })
+  t.match(await reserve({ company: '' }), { value: '001' })
+  const yearly = { ...spec, reset: 'year' }
+  t.match(await reserve({ spec: yearly }, erp, 'yearly'), { type: 'invalid', field: 'spec.utcOffsetMinutes' })
+  t.match(await reserve({ spec: { ...yearly, utcOffsetMinutes: -180 } }, erp, 'yearly'), { value: '001' })
+})
+
+await t.test(
+  'a request that was first sent without those defaults gets its first answer again',
+  async (t) => {
+    const erp = await new Erp(await startPlace(t)).open()
+    const key = { 'idempotency-key': randomUUID() }
+    // With the default owner in its header, a lock request goes out as a gateway of the last release sends it.
+    const first = await erp.ask('POST', '/v1/locks', { names: ['A'] }, { ...key, 'tranca-owner': 'main' })
+    t.strictSame((await erp.ask('POST', '/v1/locks', { names: ['A'] }, key)).body, first.body)
+    t.equal((await erp.ask('POST', '/v1/locks', { names: ['B'] }, key)).status, 422)
+  },
+)

@@ -152,6 +152,7 @@ t.test('a counter that began without a seed refuses a later one above its last n
 t.test('a seed of zero begins at the start, also in a fast sequence', async (t) => {
   const { erp, store } = start()
   t.equal(store({ spec: { ...PLAIN, start: '001000' }, seedIfAbsent: '000000' }), '001000')
+  t.equal(store({ spec: { ...PLAIN, start: '000000' }, seedIfAbsent: '000000' }, 'from zero'), '000001')
   const next = {
     op: 'sequence.next',
     owner: 'u',

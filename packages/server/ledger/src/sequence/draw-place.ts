@@ -35,7 +35,11 @@ export function placeOfDraw(
 function firstSeedOf(sequences: Sequences, place: CounterLookup, draw: Draw): string | undefined {
   const seed = seedOf(sequences, place, draw)
   // In a sequence that starts at zero, a seed of zero is a number that is in use.
-  const isZero = seed !== undefined && /^0+$/.test(seed) && /[^0]/.test(place.spec.start) && sequences.core.level >= NUMBER_GUARDS_LEVEL
+  const isZero =
+    seed !== undefined &&
+    /^0+$/.test(seed) &&
+    /[^0]/.test(place.spec.start) &&
+    sequences.core.level >= NUMBER_GUARDS_LEVEL
   return isZero ? undefined : seed
 }
 

@@ -97,7 +97,8 @@ export function isSeedLate(
 ): boolean {
   const { counter, spec } = place
   // A library that does not send `omitted` also sends other values than the largest used number as a seed.
-  if (counter?.isUnseeded !== true || omitted === undefined || seed === undefined || seed <= counter.last) return false
+  if (counter?.isUnseeded !== true || omitted === undefined || seed === undefined || seed <= counter.last)
+    return false
   return (
     isValue(seed, spec.digits, spec.width) &&
     (Boolean(scope.period) || !isOfEarlierPeriod(sequences, place, seed))

@@ -1,4 +1,5 @@
 // Days on which a PC beside the ERP's servers uses the cluster.
+import type { SequenceTerms } from '@tranca/client'
 import mysql from 'mysql2/promise'
 import pg from 'pg'
 import { type Store, serverEngines } from '../../going-back/databases.ts'
@@ -47,13 +48,14 @@ export const officeDays = {
     },
   },
   abandoned: {
-    about: 'without a database, a number is abandoned once, and then rolled back five times',
+    about:
+      'without a database, a number that may be reused is abandoned once, and then rolled back five times',
     async play(scene: Scene<Store>) {
       const pc = await Pc.open(scene)
       pc.plugIntoProduction()
       const [leaving, staying] = [pc.connector(), pc.connector()]
       const reserve = (program = staying) =>
-        program.owner('clerk').sequence('receipt', { spec: GAPLESS }).reserve()
+        program.owner('clerk').sequence('receipt', { spec: GAPLESS }).reserve({ reuse: true })
       const { value } = await reserve(leaving)
       await leaving.close()
       for (let count = 0; count < 5; count += 1) await (await reserve()).rollback()
@@ -62,6 +64,47 @@ export const officeDays = {
         await number.confirm()
         return number.value === value
       })
+    },
+  },
+  'new-counters': {
+    about:
+      'a company opens counters whose names resemble existing ones, and changes a prefix during a deploy',
+    async play(scene: Scene<Store>) {
+      const pc = await Pc.open(scene)
+      pc.plugIntoProduction()
+      const clerk = pc.connector().owner('clerk')
+      const expect = async (
+        what: string,
+        terms: SequenceTerms,
+        expected: string,
+        end: 'confirm' | 'rollback' = 'confirm',
+      ) => {
+        const number = await clerk
+          .sequence('note', { spec: GAPLESS, ...terms })
+          .reserve()
+          .catch(({ message }: Error) => Promise.reject(new Harm(`${what}: ${message}`)))
+        await number[end]()
+        if (number.text !== expected) throw new Harm(`${what}: expected ${expected}, got ${number.text}`)
+      }
+      await expect('a trial that is rolled back', { company: '1', branch: '1' }, '000001', 'rollback')
+      await expect('the real branch after that trial', { company: '01', branch: '01' }, '000001')
+      await expect('a table that all branches share', { company: '01', branch: '' }, '000001')
+      await expect('a tenant', { company: 'abc', branch: '' }, '000001')
+      await expect('a tenant whose id differs by case', { company: 'ABC', branch: '' }, '000001')
+      await expect('a trial without a seed', { company: '02', branch: '' }, '000001', 'rollback')
+      await expect(
+        'the seed after that trial',
+        { company: '02', branch: '', seedIfAbsent: '000500' },
+        '000501',
+      )
+      const asking = (company: string, prefix: string) => ({
+        company,
+        branch: '',
+        spec: { ...GAPLESS, prefix },
+      })
+      await expect('a new program before the change of the prefix', asking('01', 'A'), '000002')
+      for (const prefix of ['A', 'B']) await clerk.sequence('note').define({ ...GAPLESS, prefix })
+      await expect('an old program after that change', asking('03', 'A'), 'B000001')
     },
   },
   collation: {
