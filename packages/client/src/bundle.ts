@@ -102,7 +102,7 @@ function onWire(part: BundlePart): WirePart {
 
 /** Throws if a part of a bundle has an unknown field. The validation of the request reports any other mistake. */
 export function checkParts(parts: readonly BundlePart[]): void {
-  const names: { [Op in BundlePart['op']]: NamesOf<Extract<BundlePart, { op: Op }>> } = BUNDLE_PARTS
+  const names = BUNDLE_PARTS satisfies { [Op in BundlePart['op']]: NamesOf<Extract<BundlePart, { op: Op }>> }
   for (const part of Array.isArray(parts) ? (parts as readonly BundlePart[]) : [])
     if (Object.hasOwn(names, part?.op)) checkOptions<object>('bundle', part, names[part.op])
 }

@@ -13,13 +13,14 @@ import { Session } from './session/session.ts'
  * @throws AbortedError, RefusedError
  */
 export async function connect(options: SessionOptions & CallOptions): Promise<Session> {
+  const { emergency, ...others } = options as typeof options & { readonly emergency?: unknown }
   // A single session has no emergency mode. Ignoring the option would show only in the next outage.
-  if ('emergency' in options && options.emergency !== undefined) {
+  if (emergency !== undefined) {
     throw new RangeError(
       'emergency: given to connect, expected new Connector({ emergency }), with emergency.database for numbers and locks',
     )
   }
-  checkConnectOptions(options, CONNECT)
+  checkConnectOptions(others, CONNECT)
   const { signal, deadlineMs = 30_000 } = options
   const session = new Session(options)
   return whenReady(session, session.opened({ signal, deadlineMs }))

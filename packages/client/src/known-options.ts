@@ -153,7 +153,11 @@ export const EMPTY_NAMESPACE = { products: 1, date: 1 } as const
  *
  * @throws InvalidRequestError
  */
-export function checkOptions<Options>(operation: string, options: Options, names: Names & NoInfer<NamesOf<Options>>): void {
+export function checkOptions<Options>(
+  operation: string,
+  options: Options,
+  names: Names & NoInfer<NamesOf<Options>>,
+): void {
   const isObject = typeof options === 'object' && options !== null
   if (isObject && !Array.isArray(options) && !(options instanceof AbortSignal)) {
     const unknown = findUnknown(options, names, '')
@@ -174,7 +178,10 @@ export function checkOptions<Options>(operation: string, options: Options, names
  *
  * @throws RangeError, like the other checks of such options
  */
-export function checkConnectOptions<Options>(options: Options, names: Names & NoInfer<NamesOf<Options>>): void {
+export function checkConnectOptions<Options>(
+  options: Options,
+  names: Names & NoInfer<NamesOf<Options>>,
+): void {
   const unknown = findUnknown(options, names, '')
   if (unknown !== undefined) throw new RangeError(describe(unknown))
 }

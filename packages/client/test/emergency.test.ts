@@ -51,6 +51,15 @@ await t.test(
   },
 )
 
+await t.test('a stall of the program does not begin an emergency', async (t) => {
+  const { world, tranca } = lateEmergency(t.testdir({ 'today.json': text }))
+  world.stall(70_000)
+  await world.pass(50_000)
+  t.equal(tranca.isEmergency, false)
+  await world.untilTrue(() => tranca.isEmergency, 11_000)
+  await world.until(tranca.close())
+})
+
 await t.test('the emergency does not begin while other programs may hold locks of the cluster', async (t) => {
   const kit = fakeCluster()
   for (const node of kit.cluster.nodes) node.isUp = false
