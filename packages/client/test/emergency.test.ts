@@ -94,7 +94,7 @@ await t.test(
     const message = /^(?!.*lead).*limit of 7 sessions/
     await t.rejects(world.until(connect(options), 31_000), { code: 'deadline', message })
 
-    const tranca = new Connector({ ...options, emergency, patienceMs: 30_000 })
+    const tranca = new Connector({ ...options, emergency, patienceMs: 30_000, failFast: false })
     await t.rejects(world.until(tranca.owner('u').license(4_000), 31_000), { code: 'unreachable', message })
     await world.pass(120_000)
     t.equal(tranca.isEmergency, false)

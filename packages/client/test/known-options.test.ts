@@ -79,8 +79,8 @@ await t.test(
       user: undefined,
     }
     t.equal(await world.until(tranca.withLock('a', work, options)), 'done')
-    const chained = await world.until(tranca.owner('ana').chain('nf', { spec: {}, waitMs: 100 }, work))
-    t.equal(chained.value, '000000001')
+    const stop = () => Promise.reject(new RangeError('the chain has reached its work'))
+    await t.rejects(world.until(tranca.owner('ana').chain('nf', { spec: {}, waitMs: 100 }, stop)), RangeError)
     await world.until(tranca.close())
   },
 )

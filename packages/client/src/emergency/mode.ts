@@ -151,14 +151,17 @@ export class EmergencyMode {
     if (this.#isClosed) return
     const pauseMs = this.#wasKeyChecked ? lookMs : Math.min(lookMs, afterMs - this.silenceMs)
     const delayMs = Math.max(PAUSE_MIN_MS, pauseMs)
-    const dueMs = clock.now() + delayMs
-    this.#timer = clock.setTimer(() => this.#onTimer(clock.now() - dueMs), delayMs)
+    const sinceMs = clock.now()
+    this.#timer = clock.setTimer(() => {
+      // A late timer shows a stall of this process, which says nothing about the cluster.
+      const passedMs = clock.now() - sinceMs
+      if (passedMs > delayMs + STALL_MS && this.#silentSinceMs !== undefined && !this.#wasKeyChecked)
+        this.#silentSinceMs += passedMs
+      this.#onTimer()
+    }, delayMs)
   }
 
-  #onTimer(lateMs: number): void {
-    // A late timer shows a stall of this process, which says nothing about the cluster.
-    if (lateMs > STALL_MS && this.#silentSinceMs !== undefined && !this.#wasKeyChecked)
-      this.#silentSinceMs += lateMs
+  #onTimer(): void {
     const isDue = this.silenceMs >= this.#settings.afterMs
     this.#wasKeyChecked = isDue
     this.#schedule()

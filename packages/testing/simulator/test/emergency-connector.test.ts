@@ -12,7 +12,7 @@ async function start(t: Test) {
   const { addresses, namespace: _, ttlMs: __, ...network } = options
   const admin = openAdmin(addresses, network)
   await done(admin.request({ op: 'key.install', file: keyFile(1) }))
-  const tranca = new Connector({ ...options, emergency: scene.emergencyOf(host) })
+  const tranca = new Connector({ ...options, emergency: scene.emergencyOf(host), failFast: false })
   await done(tranca.session())
   return {
     ...{ scene, host, tranca, done },
