@@ -20,7 +20,13 @@ await t.test('an application starts without the cluster, and goes on after an ou
 
 await t.test('a call without a session names the cause of its end', async (t) => {
   const address = `127.0.0.1:${(await freePorts(1))[0]}`
-  const options = { addresses: address, namespace: 'n', patienceMs: 50, limits: { outstandingMax: 1 } }
+  const options = {
+    addresses: address,
+    namespace: 'n',
+    patienceMs: 50,
+    failFast: false,
+    limits: { outstandingMax: 1 },
+  }
   const tranca = new Connector(options)
   t.teardown(() => tranca.close())
   const user = tranca.owner('u')
