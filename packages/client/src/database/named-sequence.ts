@@ -18,7 +18,8 @@ export interface DrawOptions extends SequenceTerms, CallOptions {}
 /** Returns the `Sequence` object to draw a number from. `given` is either that object or the name of the sequence. */
 export function sequenceOf(caller: Caller, given: Sequence | string, options: DrawOptions): Sequence {
   if (typeof given !== 'string') {
-    checkOptions<CallOptions>('draw', options, CALL)
+    // If the arguments are swapped, the draw reports that the first one is no sequence.
+    if (given instanceof Sequence) checkOptions<CallOptions>('draw', options, CALL)
     return given
   }
   checkOptions('draw', options, DRAW)
