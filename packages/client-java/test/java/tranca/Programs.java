@@ -8,10 +8,12 @@ import java.io.IOException;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicReference;
@@ -26,6 +28,8 @@ public final class Programs {
   private final Map<Object, BlockingQueue<Map<String, Object>>> tasks = new ConcurrentHashMap<>();
   /** The thread of each call that has not returned. */
   private final Map<Object, Thread> asking = new HashMap<>();
+  /** The first request of each task that runs in the common pool. */
+  private final List<Map<String, Object>> group = new ArrayList<>();
 
   /** An error of the program itself. */
   private static final class Thrown extends RuntimeException {
@@ -35,6 +39,8 @@ public final class Programs {
   private Programs() {}
 
   public static void main(String[] args) throws IOException {
+    // The same pool on every machine. With only one worker, CompletableFuture of Java 17 would not use it.
+    System.setProperty("java.util.concurrent.ForkJoinPool.common.parallelism", "2");
     BufferedReader lines = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
     Programs program = new Programs();
     for (String line = lines.readLine(); line != null; line = lines.readLine()) {
@@ -42,7 +48,7 @@ public final class Programs {
       if (request.get("op").equals("begin")) {
         for (BlockingQueue<Map<String, Object>> task : program.tasks.values()) task.add(Map.of("op", "leave"));
         program = new Programs();
-        answer(request, "ok", Map.of("sameTaskProves", true, "fixedOrder", true, "forks", true));
+        answer(request, "ok", Map.of("sameTaskProves", true, "fixedOrder", true, "forks", true, "pool", true));
       } else {
         program.accept(request);
       }
@@ -50,6 +56,12 @@ public final class Programs {
   }
 
   private void accept(Map<String, Object> request) {
+    if (request.containsKey("together")) {
+      tasks.put(request.get("task"), new LinkedBlockingQueue<>());
+      group.add(request);
+      if (group.size() == (Long) request.get("together")) CompletableFuture.runAsync(this::startGroup);
+      return;
+    }
     if (request.containsKey("task")) {
       queueOf(request.get("task")).add(request);
       return;
@@ -61,6 +73,11 @@ public final class Programs {
         fail(request, error);
       }
     });
+  }
+
+  /** Runs on a worker of the common pool, so that the tasks lie in that worker's own queue. Each task ends with its block. */
+  private void startGroup() {
+    for (Map<String, Object> request : group) CompletableFuture.runAsync(() -> serveTake(request, tasks.get(request.get("task"))));
   }
 
   /** Returns the requests of a task. The thread of a new task inherits the blocks of the calling thread. */
@@ -123,32 +140,37 @@ public final class Programs {
         answer(request, "ok", Map.of());
         continue;
       }
-      AtomicReference<Map<String, Object>> last = new AtomicReference<>(request);
-      Runnable block = () -> {
-        last.set(serve(requests));
-        if ((Boolean) last.get().get("throws")) throw new Thrown();
-      };
-      synchronized (asking) {
-        asking.put(request.get("handle"), Thread.currentThread());
+      serveTake(request, requests);
+    }
+  }
+
+  /** Performs a `take`. If it has a block, serves the task's next requests inside that block. */
+  private void serveTake(Map<String, Object> request, BlockingQueue<Map<String, Object>> requests) {
+    AtomicReference<Map<String, Object>> last = new AtomicReference<>(request);
+    Runnable block = () -> {
+      last.set(serve(requests));
+      if ((Boolean) last.get().get("throws")) throw new Thrown();
+    };
+    synchronized (asking) {
+      asking.put(request.get("handle"), Thread.currentThread());
+    }
+    try {
+      if (!(Boolean) request.get("block")) {
+        grant(request, take(request));
+        return;
       }
-      try {
-        if (!(Boolean) request.get("block")) {
-          grant(request, take(request));
-          continue;
+      if (request.get("kind").equals("lock")) {
+        runWithLock(request, block);
+      } else {
+        try (Held held = (Held) take(request)) {
+          grant(request, held);
+          block.run();
         }
-        if (request.get("kind").equals("lock")) {
-          runWithLock(request, block);
-        } else {
-          try (Held held = (Held) take(request)) {
-            grant(request, held);
-            block.run();
-          }
-        }
-        answer(last.get(), "ok", Map.of());
-      } catch (RuntimeException error) {
-        stopAsking(request);
-        fail(last.get(), error);
       }
+      answer(last.get(), "ok", Map.of());
+    } catch (RuntimeException error) {
+      stopAsking(request);
+      fail(last.get(), error);
     }
   }
 

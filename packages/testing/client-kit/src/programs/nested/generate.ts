@@ -130,6 +130,7 @@ function programsOf(style: Style): fc.Arbitrary<NestedProgram> {
       contexts: oneOf(style.contexts),
       tasks: fc.oneof({ weight: 2, arbitrary: crowds(style) }, { weight: 1, arbitrary: streams(style) }),
       fault: rarely(fc.record({ kind, atMs: fc.oneof(oneOf(30), slow(style, 4_500)) }, plain), 6),
+      groupMax: fc.oneof(oneOf(0), fc.nat(tasksMax)),
     },
     plain,
   )

@@ -50,6 +50,8 @@ class NestedPlayer {
   readonly #counters = new Counters()
   /** The innermost block of each task that is inside one, and can take a request. */
   readonly #working = new Map<string, Place>()
+  /** The tasks that run on workers of the driver's pool. */
+  readonly #pooled = new Set<string>()
   /** Everything that must end before the program has ended. */
   readonly #running: Promise<void>[] = []
   readonly #beganMs: number
@@ -94,7 +96,10 @@ class NestedPlayer {
     if (features?.fixedOrder !== true || features.forks !== true) return
     this.#sameTaskProves = features.sameTaskProves === true
     await Promise.all(clients.map((client) => this.#ask('open', { client, emergency: false })))
-    this.#running.push(this.#disturb(), ...this.#program.tasks.map((task) => this.#start(task)))
+    const { tasks, groupMax } = this.#program
+    const group = features.pool === true ? tasks.filter(({ stream }) => !stream).slice(0, groupMax) : []
+    const others = tasks.filter((task) => !group.includes(task))
+    this.#running.push(this.#disturb(), ...others.map((task) => this.#start(task)), this.#startGroup(group))
     // Jobs are added while this loop runs.
     for (const running of this.#running) await running
     await this.#closeClients()
@@ -125,6 +130,15 @@ class NestedPlayer {
       const place = from === undefined ? this.#newTask(owner) : await this.#fork(from, owner)
       this.#running.push(this.#enter(block, { ...place, startNext: chainOf(count - 1) }))
     }
+  }
+
+  async #startGroup(group: readonly Task[]): Promise<void> {
+    if (group[0] === undefined) return
+    await this.#stage.pause(group[0].startMs)
+    const members = group.map(({ owner, block }) => ({ block, place: this.#newTask(owner) }))
+    for (const { place } of members) this.#pooled.add(place.task)
+    this.#note(`${[...this.#pooled].join(', ')} start together in the pool`)
+    await Promise.all(members.map(({ block, place }) => this.#enter(block, place)))
   }
 
   #newTask(owner: OwnerName): Place {
@@ -178,8 +192,12 @@ class NestedPlayer {
     const { caller, mode, passesLock, cancelMs } = block
     const { owner, task, outer } = place
     const isOpen = ({ left }: Work) => left > this.#moment
-    const hasProof = outer !== undefined && (passesLock || (this.#sameTaskProves && outer.task === task))
-    const dropsContext = outer === undefined && place.around.length > 0 && this.#program.contexts === 'clean'
+    const isPooled = this.#pooled.has(task)
+    const taskProves = this.#sameTaskProves && !isPooled
+    const hasProof = outer !== undefined && (passesLock || (taskProves && outer.task === task))
+    // A worker may have inherited the context of any block, and the judge could not know which.
+    const dropsContext =
+      outer === undefined && (isPooled || (place.around.length > 0 && this.#program.contexts === 'clean'))
     const lenders = hasProof ? outer.lenders : []
     const { names, allowed } = this.#namesOf(block, place, lenders)
     const work = new Work({
@@ -201,6 +219,7 @@ class NestedPlayer {
       ...{ task, handle: work.id, names, mode },
       ...(caller === 'owner' ? { owner, reentrant: false } : { user: owner }),
       ...(within !== undefined && { within: within?.id ?? null }),
+      ...(isPooled && outer === undefined && { together: this.#pooled.size }),
     }
     const answer = this.#ask('take', fields, work.name, (code) => this.#explains(work, code))
     if (cancelMs !== undefined) this.#running.push(this.#cancel(work, cancelMs))

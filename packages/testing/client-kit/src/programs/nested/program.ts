@@ -55,4 +55,6 @@ export interface NestedProgram {
   readonly tasks: readonly Task[]
   /** An outage lasts longer than the sessions. */
   readonly fault: { readonly kind: 'failover' | 'outage'; readonly atMs: number } | undefined
+  /** If the driver has a pool, up to so many tasks start together in it. They are the first ones that are not streams. */
+  readonly groupMax: number
 }
