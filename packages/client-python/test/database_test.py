@@ -572,7 +572,7 @@ class Cases(unittest.TestCase):
         self.assertEqual(self.post(), "000102")
 
     def test_a_backdated_document_has_the_counter_of_its_period(self) -> None:
-        maria, yearly = self.client.owner("maria"), tranca.spec(width=6, reset="year", prefix="A")
+        maria, yearly = self.client.owner("maria"), tranca.spec(width=6, reset="year", utcOffsetMinutes=0, prefix="A")
         with self.numbers.transaction(self.db) as tx:
             drawn = [tx.draw(maria.sequence("yearly", spec=yearly, period=period)) for period in ("2020", None, "2020")]
         self.assertEqual([number.text for number in drawn], ["A000001", "A000001", "A000002"])

@@ -7,7 +7,7 @@ from tranca import Connector, Refused, TrancaError, spec
 from tranca.testing import empty_namespace
 
 case = unittest.TestCase()
-yearly = spec(width=3, reset="year", prefix="{year}/")
+yearly = spec(width=3, reset="year", utcOffsetMinutes=0, prefix="{year}/")
 
 with empty_namespace(products={4010: 1}, date="2030-12-31") as test, Connector(*test) as tranca:
     maria = tranca.owner("maria")

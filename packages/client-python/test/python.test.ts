@@ -58,6 +58,7 @@ t.test('the client reads the golden vectors, and does what its README says', { s
       'confirmations_test',
       'connector_test',
       'lock_rules_test',
+      'number_rules_test',
     ],
     {
       cwd: folder,

@@ -300,7 +300,7 @@ class AgainstACluster(unittest.TestCase):
         with self.assertRaisesRegex(ValueError, "link"):
             with owner.chain("ft", company="01"):
                 pass
-        with owner.chain("ft", company="01", wait_ms=0) as number:
+        with owner.chain("ft", company="01", wait_ms=0, hash_of=lambda number: False) as number:
             self.assertEqual((number.text, number.previous), ("000021", "000020"))
             self.refused("deadlock", lambda: self.tranca.owner("late").chain("ft", company="01", wait_ms=1).__enter__())
             number.link("x")
@@ -460,11 +460,11 @@ class AgainstACluster(unittest.TestCase):
 
     def test_a_backdated_document_has_its_period(self) -> None:
         one = self.tranca.owner("one")
-        number = one.reserve("yearly", "01", "01  ", spec=tranca.spec(width=2, reset="year"), period="2020")
+        number = one.reserve("yearly", "01", "01  ", spec=tranca.spec(width=2, reset="year", utcOffsetMinutes=0), period="2020")
         number.depart("key")
         self.assertEqual([(it.text, it.period) for it in one.in_doubt("yearly", "01", "01  ")], [("01", "2020")])
         self.assertEqual(one.in_doubt("yearly", "01", "01", period="2021"), [])
-        spec = tranca.spec("fast", width=2, reset="year")
+        spec = tranca.spec("fast", width=2, reset="year", utcOffsetMinutes=0)
         self.assertEqual([one.next("yearly log", spec=spec, period=year) for year in ("2020", "2021", "2020")], ["01", "01", "02"])
 
     def test_errors_can_go_to_another_process(self) -> None:

@@ -6,16 +6,13 @@ Each is a context manager, and is given back at the end of its block. Each knows
 from __future__ import annotations
 
 from collections.abc import Callable
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from ._holdings import Holding
 from ._session import Session
 from ._steps import Block, Future, Runner, Steps, call
 from ._threads import call_back
 from .errors import Closed, Refused
-
-if TYPE_CHECKING:
-    from ._lock import Lock
 
 Fields = dict[str, Any]
 # The cluster says with these that it has taken something away.
@@ -229,6 +226,8 @@ class Number(Possession):
         super().__init__(session, runner, holding, {**counter, "scope": scope, "value": self.value, "id": self.id})
         self._is_settled = False
         self._has_departed = "document" in result
+        # The program has called `link`, so it has stored the document, even if that call has failed.
+        self._has_hash = False
 
     @call
     def depart(self, document: str = "") -> Steps[None]:
@@ -249,6 +248,7 @@ class Number(Possession):
     @call
     def link(self, hash: str) -> Steps[None]:
         """Confirms a number of a chained sequence. `previous` is the hash of the document before; `hash` is that of this one."""
+        self._has_hash = True
         yield from self._end("sequence.link", self._on_settled, hash=hash)
 
     @property
@@ -270,39 +270,3 @@ class Number(Possession):
 
     def _on_settled(self) -> None:
         self._is_settled = True
-
-
-class Chain(Block):
-    """The result of `Owner.chain`: a lock, and a number under it."""
-
-    def __init__(self, runner: Runner, lock: Callable[[], Steps[Lock]], reserve: Callable[[], Steps[Number]]) -> None:
-        self._runner = runner
-        self._take_lock = lock
-        self._reserve = reserve
-
-    def _enter(self) -> Steps[Number]:
-        self._lock = yield from self._take_lock()
-        self._lock._begin_block()
-        try:
-            self._number = yield from self._reserve()
-        except BaseException as error:
-            yield from self._unlock(error)
-            raise
-        return self._number
-
-    def _exit(self, has_failed: bool) -> Steps[None]:
-        is_forgotten = not has_failed and not self._number.is_settled
-        try:
-            yield from self._number._end_block(True)
-            if is_forgotten:
-                raise ValueError(f"number {self._number.text} has no hash: call link(hash) before the block ends")
-        except BaseException as error:
-            yield from self._unlock(error)
-            raise
-        yield from self._lock._exit(False)
-
-    def _unlock(self, error: BaseException) -> Steps[None]:
-        if isinstance(error, GeneratorExit):
-            self._lock._abandon_block()
-        else:
-            yield from self._lock._end_block(True)

@@ -341,8 +341,14 @@ class Numbers:
     def _reserve(self, sequence: Sequence, after: str | None, count: int = 1, ttl_ms: int = RESERVATION_TTL_MS) -> list[DrawnNumber]:
         """From one to `count` numbers."""
         must_hold_locks()
-        terms = {"ttlMs": ttl_ms, "spec": sequence.spec, "seedIfAbsent": sequence.seed or after or None, "database": self._table.database}
-        result = self._request_numbers(sequence, {**sequence._fields, **terms, "count": count if count > 1 else None})
+        fields = {**sequence._draw_fields, "ttlMs": ttl_ms, "database": self._table.database, "count": count if count > 1 else None}
+        try:
+            result = self._request_numbers(sequence, {**fields, "seedIfAbsent": sequence.seed or after or None})
+        except Refused as error:
+            if sequence.seed or error.code != "invalid" or error.detail.get("expectation", {}).get("code") != "seedInTime":
+                raise
+            # `after` is a seed only for a new counter. An existing counter skips ahead to it.
+            result = self._request_numbers(sequence, {**fields, "seedIfAbsent": None})
         counter: dict[str, Any] = sequence._fields
         counter["scope"]["period"] = result["period"]
         numbers = [DrawnNumber(self._settler, counter, {**one, "row": result["row"]}) for one in [result, *result.get("more", ())]]
@@ -360,7 +366,7 @@ class Numbers:
             if not sequence._has_default_spec or error.code != "unknownSequence":
                 raise
         try:
-            return self._session.request("sequence.reserve", {**fields, "spec": spec()})
+            return self._session.request("sequence.reserve", {**fields, "spec": {**spec(), "lacksOffset": True}})
         except Refused as error:
             if error.code != "definitionDiffers":
                 raise

@@ -18,8 +18,9 @@ class Sequence:
 
     owner: str
     name: str
-    company: str = ""
-    branch: str = ""
+    # None: the program has omitted it. The cluster refuses that if all counters of the sequence have one.
+    company: str | None = None
+    branch: str | None = None
     period: str | None = None
     spec: dict[str, Any] | None = None
     seed: str | None = None
@@ -30,8 +31,17 @@ class Sequence:
     @property
     def _fields(self) -> dict[str, Any]:
         """The fields with which a request names this counter."""
-        scope = {"company": self.company, "branch": self.branch, "period": self.period}
+        scope = {"company": _or_empty(self.company), "branch": _or_empty(self.branch), "period": self.period}
         return {"owner": self.owner, "name": self.name, "scope": scope}
+
+    @property
+    def _draw_fields(self) -> dict[str, Any]:
+        """The fields of a request for a number. They also say what the program has left out."""
+        spec = self.spec
+        if isinstance(spec, dict) and spec.get("utcOffsetMinutes") is None:
+            spec = {**spec, "lacksOffset": True}
+        omitted = [part for part in ("company", "branch") if getattr(self, part) is None]
+        return {**self._fields, "spec": spec, "seedIfAbsent": self.seed, "omitted": omitted}
 
     def _includes(self, entry: dict[str, Any]) -> bool:
         """Whether an entry of `sequence.inDoubt` belongs here. Without a period, all periods do.
@@ -41,8 +51,8 @@ class Sequence:
         scope = entry["scope"]
         return bool(
             entry["name"] == self.name
-            and scope["company"].strip(" ") == self.company.strip(" ")
-            and scope["branch"].strip(" ") == self.branch.strip(" ")
+            and scope["company"].strip(" ") == _or_empty(self.company).strip(" ")
+            and scope["branch"].strip(" ") == _or_empty(self.branch).strip(" ")
             and (not self.period or scope["period"] == self.period)
         )
 
@@ -59,3 +69,7 @@ def sequence_of(given: Sequence | str, options: dict[str, Any]) -> Sequence:
     if unknown := [name for name in options if name not in _OPTIONS]:
         raise TypeError(f"{unknown[0]}: no such option of a draw, expected one of {', '.join(_OPTIONS)}")
     return Sequence(NUMBERS_OWNER, given, **options, _has_default_spec=options.get("spec") is None)
+
+
+def _or_empty(part: str | None) -> str:
+    return "" if part is None else part

@@ -6,8 +6,9 @@ With a client of `tranca.aio`, each call is awaited.
 from collections.abc import Callable, Iterable
 from typing import Any, Optional, Union
 
+from ._chain import Chain
 from ._enclosing import is_entering
-from ._held import Chain, Code, Grant, Number, Permits
+from ._held import Code, Grant, Number, Permits
 from ._holdings import Holding
 from ._lock import Lock
 from ._lock_call import INHERITED, LockCall
@@ -116,8 +117,8 @@ class Owner(Block):
     def sequence(
         self,
         name: str,
-        company: str = "",
-        branch: str = "",
+        company: Optional[str] = None,
+        branch: Optional[str] = None,
         spec: Optional[dict[str, Any]] = None,
         seed: Optional[str] = None,
         period: Optional[str] = None,
@@ -130,17 +131,24 @@ class Owner(Block):
         return Sequence(self.name, name, company, branch, period, spec, seed, has_document)
 
     @call
-    def reserve(self, name, company="", branch="", spec=None, seed=None, ttl_ms=None, period=None):
+    def reserve(self, name, company=None, branch=None, spec=None, seed=None, ttl_ms=None, period=None, *, reuse=False):
         """A number of a gapless sequence. `spec` defines the sequence if there is none; `seed` is the largest number in use,
-        after which a new counter starts. `period`, such as "2026", is for a document of another period than the current one."""
-        return self._reserve(self.sequence(name, company, branch, spec, seed, period), ttl_ms)
+        after which a new counter starts. `period`, such as "2026", is for a document of another period than the current one.
+        For a counter without a company or branch beside counters that have one, pass "".
 
-    def _reserve(self, sequence: Sequence, ttl_ms: Optional[int]) -> Steps[Number]:
-        terms = {"ttlMs": ttl_ms, "spec": sequence.spec, "seedIfAbsent": sequence.seed}
-        session, holding, result = yield from self._hold("sequence.reserve", {**sequence._fields, **terms})
+        After a crash or a time limit, the number is in doubt: see `in_doubt`. With `reuse=True` it is issued again. Pass that
+        only if your program itself checks whether a document has a number."""
+        return self._reserve(self.sequence(name, company, branch, spec, seed, period), ttl_ms, reuse)
+
+    def _reserve(self, sequence: Sequence, ttl_ms: Optional[int], reuse: bool) -> Steps[Number]:
+        fields = {**sequence._draw_fields, "ttlMs": ttl_ms, "doubts": reuse is not True}
+        session, holding, result = yield from self._hold("sequence.reserve", fields)
         return Number(session, self._runner, holding, sequence._fields, result)
 
-    def chain(self, name, company="", branch="", spec=None, seed=None, ttl_ms=None, wait_ms=WAIT_FOREVER, period=None, *, within=INHERITED):
+    def chain(
+        self, name, company=None, branch=None, spec=None, seed=None, ttl_ms=None, wait_ms=WAIT_FOREVER, period=None,
+        *, within=INHERITED, hash_of=None, reuse=False,
+    ):
         """The next number of a chained sequence, where each document has the hash of the one before. Others wait in a queue,
         also other tasks of this owner, until the block ends. The block makes the document and calls `number.link(hash)`:
 
@@ -150,20 +158,29 @@ class Owner(Block):
                 number.link(document.hash)
 
         After an error the number goes to the next one, unless the document was sent (`depart`): then somebody has
-        to settle it first, and the next ones are refused `chainOpen`. Refused `timeout` when the wait is over."""
-        names = full_names(f"sequence {name}", company, branch)
+        to settle it first, and the next ones are refused `chainOpen`. Refused `timeout` when the wait is over.
+
+        After a crash the number is in doubt too. The next call then asks `hash_of(number)`, which returns the hash of the stored
+        document with that number, or False if there is none. With `tranca.aio`, it may be an `async def`."""
+        names = full_names(f"sequence {name}", company or "", branch)
+        sequence = self.sequence(name, company, branch, spec, seed, period)
         return Chain(
             self._runner,
             # The lock guards the chain in the cluster, and no rows, so it is also right inside a transaction.
             lambda: LockCall(self, names, "exclusive", wait_ms, 0, within, guards_rows=False, is_block=True).take(Lock),
-            lambda: self._reserve(self.sequence(name, company, branch, spec, seed, period), ttl_ms),
+            lambda: self._reserve(sequence, ttl_ms, reuse),
+            lambda: self._in_doubt(sequence),
+            hash_of,
         )
 
     @call
-    def in_doubt(self, name, company="", branch="", period=None):
-        """Numbers whose documents were sent, also those of processes that are gone: ask the receiver of each
-        `document`, then `confirm()` or `rollback(evidence)`. Without a `period`, it finds those of all periods."""
-        found, after, sequence = [], None, self.sequence(name, company, branch, period=period)
+    def in_doubt(self, name, company=None, branch=None, period=None):
+        """Numbers whose documents were sent, or whose holders were lost (their `document` is "holderLost"). Find out what became
+        of each document, then `confirm()` or `rollback(evidence)`. Without a `period`, it finds those of all periods."""
+        return self._in_doubt(self.sequence(name, company, branch, period=period))
+
+    def _in_doubt(self, sequence: Sequence) -> Steps[list[Number]]:
+        found, after, name = [], None, sequence.name
         session = yield from self._live()
         while True:
             page = yield from session.ask("sequence.inDoubt", {"prefix": name, "limit": 1000, "after": after})
@@ -177,19 +194,18 @@ class Owner(Block):
                 return found
 
     @call
-    def next(self, name, company="", branch="", spec=None, seed=None, period=None):
+    def next(self, name, company=None, branch=None, spec=None, seed=None, period=None):
         """The next number of a fast sequence, with its prefix, for good."""
         number = yield from self._block(name, 1, company, branch, spec, seed, period)
         return number["prefix"] + number["first"]
 
     @call
-    def block(self, name, count, company="", branch="", spec=None, seed=None, period=None):
+    def block(self, name, count, company=None, branch=None, spec=None, seed=None, period=None):
         """Several numbers in one step: {first, last, count, prefix, period}."""
         return self._block(name, count, company, branch, spec, seed, period)
 
     def _block(self, name, count, company, branch, spec, seed, period):
-        scope = {"company": company, "branch": branch, "period": period}
-        return self._ask("sequence.next", name=name, scope=scope, count=count, spec=spec, seedIfAbsent=seed)
+        return self._ask("sequence.next", **self.sequence(name, company, branch, spec, seed, period)._draw_fields, count=count)
 
 
 def list_of_names(names: Union[str, Iterable[str]]) -> list[str]:
@@ -210,5 +226,6 @@ def full_names(names: Union[str, Iterable[str]], company: Optional[str], branch:
 
 
 def spec(kind="gapless", digits="decimal", width=9, start=None, **more):
-    """The definition of a sequence. `more`: `prefix`, `reset`, `reservationTtlMs` and others of the protocol."""
+    """The definition of a sequence. `more`: `prefix`, `reset`, `reservationTtlMs` and others of the protocol. A new sequence
+    with `reset` needs `utcOffsetMinutes`, such as -180 for Brasília."""
     return {"kind": kind, "digits": digits, "width": width, "start": start or "1".rjust(width, "0"), **more}
