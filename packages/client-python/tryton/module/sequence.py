@@ -33,7 +33,6 @@ from .turns import Access
 
 # Tryton's counter is an integer of 32 bits. Prefix, suffix and padding stay Tryton's.
 WIDTH = 10
-SPEC = tranca.spec(width=WIDTH, start="0" * WIDTH)
 IDLE_TIMEOUT_S = 60
 
 
@@ -170,11 +169,15 @@ def _draw(sequence: Any, number_next: int | None, is_alone: bool) -> int:
         raise UserError(gettext("tranca.msg_not_counting_up", sequence=sequence.rec_name, next=number_next, increment=increment))
     steps, remainder = divmod(number_next, increment)
     last = f"{steps - 1:0{WIDTH}}" if steps > 0 else ""
+    # A new counter begins at the start if it has no seed, or a seed of zero.
+    spec = tranca.spec(width=WIDTH, start=f"{min(steps, 1):0{WIDTH}}")
+    # A draw with `after` needs no seed, and follows a next number that a user has raised.
+    after, seed = (last, None) if is_alone else (None, last or None)
     transaction = Transaction()
     database = transaction.database.name
     with _as_user_error(sequence):
-        counter = cluster.client(database).owner("sequences").sequence(sequence.tranca_name, spec=SPEC, seed=last or None)
-        number = cluster.numbers(database).draw(transaction.connection, counter, last if is_alone else None)
+        counter = cluster.client(database).owner("sequences").sequence(sequence.tranca_name, spec=spec, seed=seed)
+        number = cluster.numbers(database).draw(transaction.connection, counter, after)
     hook = transaction.join(CommitHook())
     hook.numbers.append(number)
     transaction.atexit(hook.settle, number)

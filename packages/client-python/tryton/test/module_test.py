@@ -92,6 +92,8 @@ class Sequences(unittest.TestCase):
     def test_counts_from_zero_and_in_steps(self) -> None:
         self.create(number_next=0)
         self.assertEqual(self.get(2), ["0", "1"])
+        self.write(number_next=5)
+        self.assertEqual(self.get(), ["5"])
         self.write(number_next=13, number_increment=10)
         self.assertEqual(self.get(2), ["13", "23"])
         self.write(number_increment=-1)
