@@ -111,6 +111,7 @@ t.test('the client reads the golden vectors, and does what its pages say', { ski
     'Mutex',
     'Handles',
     'Numbers',
+    'NumberRules',
     'Confirmations',
     'Engines',
     'OwnTransactions',

@@ -352,7 +352,7 @@ public final class ClientTest {
   public void aBackdatedDocumentHasItsPeriod() {
     Owner one = tranca.owner("one");
     Sequence yearly = Sequence.named("yearly");
-    Map<String, ?> spec = Map.of("kind", "gapless", "digits", "decimal", "width", 2, "start", "01", "reset", "year");
+    Map<String, ?> spec = Map.of("kind", "gapless", "digits", "decimal", "width", 2, "start", "01", "reset", "year", "utcOffsetMinutes", 0);
     one.reserve(yearly.spec(spec).period("2020")).depart("key");
     ReservedNumber second = one.reserve(yearly.period("2020"), Duration.ofMinutes(5));
     assertEquals(List.of("02", "2020", "01"), List.of(second.text(), second.period(), one.reserve(yearly).text()));

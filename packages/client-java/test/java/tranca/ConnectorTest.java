@@ -53,7 +53,7 @@ public final class ConnectorTest {
 
   @Test
   public void aTestSetsItsProductsAndItsDate() {
-    Map<String, ?> spec = Map.of("kind", "gapless", "digits", "decimal", "width", 2, "start", "01", "reset", "year");
+    Map<String, ?> spec = Map.of("kind", "gapless", "digits", "decimal", "width", 2, "start", "01", "reset", "year", "utcOffsetMinutes", 0);
     Sequence yearly = Sequence.named("nf").spec(spec);
     try (EmptyNamespace test = EmptyNamespace.withProducts(Map.of(4010, 1)); Connector tranca = test.builder().connector()) {
       tranca.seat(4010, Map.of("user", "ana", "group", "sales")).acquire(HOUR);

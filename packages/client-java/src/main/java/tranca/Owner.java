@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /** Everything that one user or thread holds. Closing it gives all of it back in one step. */
@@ -18,6 +19,8 @@ public final class Owner implements AutoCloseable {
   public static final Duration FOREVER = Duration.ofMillis(-1);
 
   private static final int PAGE = 1_000;
+  /** The `document` of a number in doubt whose program has ended before it confirmed the number or rolled it back. */
+  private static final String HOLDER_LOST = "holderLost";
 
   final Caller session;
   /** Null: there is none. */
@@ -207,12 +210,15 @@ public final class Owner implements AutoCloseable {
 
   // -- numbers -------------------------------------------------------------------------------------------------
 
-  /** A number of a gapless sequence, without a database. For a number in a table, {@link Numbers} is the safe way. */
+  /**
+   * A number of a gapless sequence, without a database. After a crash or a time limit it is {@link #inDoubt in doubt}. For a
+   * number in a table, {@link Numbers} finds out by itself whether the number was used.
+   */
   public ReservedNumber reserve(Sequence sequence) {
     return reserve(sequence, fields(sequence));
   }
 
-  /** @param ttl after this time the number returns, whatever the definition of the sequence says */
+  /** @param ttl after this time the reservation ends, whatever the definition of the sequence says */
   public ReservedNumber reserve(Sequence sequence, Duration ttl) {
     Map<String, Object> asked = fields(sequence);
     asked.put("ttlMs", ttl.toMillis());
@@ -220,6 +226,7 @@ public final class Owner implements AutoCloseable {
   }
 
   private ReservedNumber reserve(Sequence sequence, Map<String, Object> asked) {
+    asked.put("doubts", !sequence.isReused);
     Session live = session.live(Wait.INTERRUPTIBLE);
     Pending request = granting(live, "sequence.reserve", asked, "reservation", "");
     Map<String, Object> result = live.request(request);
@@ -233,30 +240,62 @@ public final class Owner implements AutoCloseable {
     String make(ReservedNumber number) throws E;
   }
 
+  /** Gives the hash of the stored document that has a number, or `Optional.empty()` if no document has it. */
+  @FunctionalInterface
+  public interface StoredHash<E extends Exception> {
+    Optional<String> hashOf(ReservedNumber number) throws E;
+  }
+
   /**
    * The next number of a chained sequence, where each document has the hash of the one before. Others wait in a queue, also
    * threads of this owner and programs in other languages, until `document` is made. After an error the number goes to the next one, unless the
    * document was sent (`depart`): then somebody has to settle it first, and the next ones are refused
-   * `chainOpen`.
+   * `chainOpen`. The same holds after a crash.
    *
    * @param wait refused `timeout` when it is over
    */
   public <E extends Exception> ReservedNumber chain(Sequence sequence, Duration wait, Document<E> document) throws E {
+    return chain(sequence, wait, document, null);
+  }
+
+  /** The same, and the chain goes on after a crash: `hashOf` says what became of the document that was being made. */
+  public <E extends Exception> ReservedNumber chain(Sequence sequence, Duration wait, Document<E> document, StoredHash<E> hashOf)
+      throws E {
     Map<String, Object> scope = Fields.of(sequence.fields.get("scope"));
     String chain = "sequence " + sequence.fields.get("name");
     String queue = scoped(chain, (String) scope.get("company"), (String) scope.get("branch"));
     // The lock guards the chain in the cluster, and no rows, so it is also right inside a transaction.
     return reentrant(false).withLock(LockRequest.of(queue).waitAtMost(wait).guardsRows(false), lock -> {
-      try (ReservedNumber number = reserve(sequence)) {
-        number.link(document.make(number));
+      try (ReservedNumber number = reserveInChain(sequence, hashOf)) {
+        String hash = document.make(number);
+        try {
+          number.link(hash);
+        } catch (RuntimeException error) {
+          number.keepInDoubt(HOLDER_LOST, error);
+          throw error;
+        }
         return number;
       }
     });
   }
 
+  private <E extends Exception> ReservedNumber reserveInChain(Sequence sequence, StoredHash<E> hashOf) throws E {
+    try {
+      return reserve(sequence);
+    } catch (RefusedException refusal) {
+      if (hashOf == null || !refusal.code().equals("chainOpen")) throw refusal;
+      ReservedNumber lost = inDoubt(sequence).stream()
+          .filter(one -> one.id().equals(refusal.detail().get("id")) && one.document().equals(HOLDER_LOST))
+          .findAny().orElseThrow(() -> refusal);
+      Optional<String> hash = Objects.requireNonNull(hashOf.hashOf(lost), "hashOf returned null, expected a hash or Optional.empty()");
+      hash.ifPresentOrElse(lost::link, () -> lost.rollback("the program has found no stored document"));
+      return reserve(sequence);
+    }
+  }
+
   /**
-   * Numbers whose documents were sent, also those of processes that are gone. Ask the receiver of each
-   * document, then confirm the number, or roll it back with evidence. Without a period, it finds those of all periods.
+   * Numbers whose documents were sent, or whose holders were lost (their `document()` is "holderLost"). Find out what became of
+   * each document, then confirm the number, or roll it back with evidence. Without a period, it finds those of all periods.
    */
   public List<ReservedNumber> inDoubt(Sequence sequence) {
     Map<String, Object> wanted = Fields.of(sequence.fields.get("scope"));

@@ -126,6 +126,21 @@ public final class ReservedNumber implements AutoCloseable, Holdable {
     if (!isSettled && !hasDeparted) rollback();
   }
 
+  Object id() {
+    return fields.get("id");
+  }
+
+  /** Puts the number of a stored document in doubt, after `error` has kept it from being confirmed. Closing then leaves it so. */
+  void keepInDoubt(String document, RuntimeException error) {
+    try {
+      if (!hasDeparted && !isSettled) depart(document);
+    } catch (TrancaException failure) {
+      // The end of the session puts the number in doubt too.
+      if (failure != error) error.addSuppressed(failure);
+    }
+    hasDeparted = true;
+  }
+
   private void end(String operation, Map<String, Object> asked) {
     session.request(session.pendingOf(operation, asked).returning(holding));
   }

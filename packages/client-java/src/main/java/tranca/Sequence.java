@@ -2,7 +2,9 @@ package tranca;
 
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -22,24 +24,27 @@ public final class Sequence {
   final Map<String, Object> fields;
   /** Null: the application has given none. */
   final DocumentLookup lookup;
+  final boolean isReused;
 
-  private Sequence(Map<String, Object> fields, DocumentLookup lookup) {
+  private Sequence(Map<String, Object> fields, DocumentLookup lookup, boolean isReused) {
     this.fields = fields;
     this.lookup = lookup;
+    this.isReused = isReused;
   }
 
   public static Sequence named(String name) {
-    return new Sequence(Map.of("name", name, "scope", Map.of("company", "", "branch", "")), null);
+    Map<String, Object> scope = Map.of("company", "", "branch", "");
+    return new Sequence(Map.of("name", name, "scope", scope, "omitted", List.of("company", "branch")), null, false);
   }
 
-  /** Each company has numbers of its own. */
+  /** Each company has numbers of its own. Null counts as omitted. For a counter without one beside counters that have one, pass "". */
   public Sequence company(String company) {
-    return scoped("company", company);
+    return placed("company", company);
   }
 
-  /** Each branch of the company has numbers of its own. */
+  /** Each branch of the company has numbers of its own. Null and "" are as in {@link #company}. */
   public Sequence branch(String branch) {
-    return scoped("branch", branch);
+    return placed("branch", branch);
   }
 
   /** For a backdated document: `2025`, `2025-12` or `2025-12-31`, as the sequence begins again. Default: the current period. */
@@ -57,12 +62,18 @@ public final class Sequence {
     return spec(Map.of("kind", "fast", "digits", "decimal", "width", width, "start", first(width)));
   }
 
-  /** Any definition of docs/protocol.md (`spec`), with other digits, a prefix, or periods. */
+  /**
+   * Any definition of docs/protocol.md (`spec`), with other digits, a prefix, or periods. A new sequence with periods needs
+   * `utcOffsetMinutes`, such as -180 for Brasilia.
+   */
   public Sequence spec(Map<String, ?> spec) {
-    return with("spec", spec);
+    if (spec == null || spec.get("utcOffsetMinutes") != null) return with("spec", spec);
+    Map<String, Object> marked = new HashMap<>(spec);
+    marked.put("lacksOffset", true);
+    return with("spec", marked);
   }
 
-  /** The largest number in use: a counter that is not there yet starts behind it. */
+  /** The largest number in use: a counter that is not there yet starts behind it. Zero means the start of the sequence. */
   public Sequence startAfter(String last) {
     return with("seedIfAbsent", last);
   }
@@ -72,7 +83,15 @@ public final class Sequence {
    * run on a thread of the library. It must use the connection that it gets, and leave it open.
    */
   public Sequence hasDocument(DocumentLookup lookup) {
-    return new Sequence(fields, lookup);
+    return new Sequence(fields, lookup, isReused);
+  }
+
+  /**
+   * With true, a number of `reserve` or `chain` is issued again after a crash or a time limit. Use it only if your program itself
+   * checks whether a document has a number. Default: false, and such a number stays in doubt.
+   */
+  public Sequence reuse(boolean isReused) {
+    return new Sequence(fields, lookup, isReused);
   }
 
   /** The scope of a number that was issued in this period. */
@@ -80,6 +99,14 @@ public final class Sequence {
     Map<String, Object> scope = new HashMap<>(Fields.of(fields.get("scope")));
     scope.put("period", period);
     return scope;
+  }
+
+  /** Sets the company or the branch, and whether the program has omitted it. */
+  private Sequence placed(String part, String value) {
+    List<Object> omitted = new ArrayList<>((List<?>) fields.get("omitted"));
+    omitted.remove(part);
+    if (value == null) omitted.add(part);
+    return scoped(part, value == null ? "" : value).with("omitted", omitted);
   }
 
   private Sequence scoped(String field, String value) {
@@ -91,7 +118,7 @@ public final class Sequence {
   private Sequence with(String field, Object value) {
     Map<String, Object> more = new HashMap<>(fields);
     more.put(field, value);
-    return new Sequence(more, lookup);
+    return new Sequence(more, lookup, isReused);
   }
 
   private static String first(int width) {
