@@ -10,7 +10,7 @@ using System.Threading.Tasks;
 namespace Tranca
 {
     /// <summary>Draws a number in the transaction of <c>Numbers.TransactionAsync</c>. The first draw defines the width.</summary>
-    public delegate Task<DrawnNumber> Draw(Owner owner, string sequence, int width, string company = "", string branch = "");
+    public delegate Task<DrawnNumber> Draw(Owner owner, string sequence, int width, string company = null, string branch = null);
 
     /// <summary>
     /// Draws gapless numbers that commit together with the application's rows. Even after a crash at any point, a committed number
@@ -92,7 +92,7 @@ namespace Tranca
         /// </summary>
         /// <exception cref="ArgumentException">The transaction is null, or has ended.</exception>
         public Task<DrawnNumber> DrawAsync(
-            DbTransaction transaction, string sequence, string company = "", string branch = "",
+            DbTransaction transaction, string sequence, string company = null, string branch = null,
             CancellationToken cancellationToken = default(CancellationToken))
         {
             return DrawAsync(transaction, new Sequence(sequence) { Company = company, Branch = branch }, cancellationToken);

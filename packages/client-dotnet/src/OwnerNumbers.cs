@@ -20,12 +20,14 @@ namespace Tranca
         /// <summary>Each further number of one call adds this, for the time that its document takes.</summary>
         private const int DrawTtlEachMs = 10;
         private const int Page = 1000;
+        /// <summary>The document of a number in doubt whose program has ended before it confirmed the number or rolled it back.</summary>
+        private const string HolderLost = "holderLost";
 
         /// <summary>
         /// A number of a gapless sequence, without a database. The first one who asks defines its width. For a number in a table,
         /// <see cref="Numbers"/> is the safe way.
         /// </summary>
-        public Task<ReservedNumber> ReserveAsync(string sequence, int width, string company = "", string branch = "")
+        public Task<ReservedNumber> ReserveAsync(string sequence, int width, string company = null, string branch = null)
         {
             return ReserveAsync(Sequence.Of(sequence, width, company, branch));
         }
@@ -37,14 +39,15 @@ namespace Tranca
             {
                 return await InSessionAsync(live => live.ReserveAsync(sequence, cancellationToken), cancellationToken).ConfigureAwait(false);
             }
-            var more = new { ttlMs = (long?)sequence.ReservationTime?.TotalMilliseconds };
+            var more = new JObject { ["ttlMs"] = (long?)sequence.ReservationTime?.TotalMilliseconds };
+            if (sequence.Reuse) more["reuse"] = true;
             var watch = grants.Expect("sequence.reserve", Name, null);
             var result = await NumberAsync("reserve", "gapless", sequence, more, cancellationToken).ConfigureAwait(false);
             return new ReservedNumber(caller, Name, result, holdings, watch(result));
         }
 
         /// <summary>The next number of a fast sequence, with its prefix, for good. Numbers that are not used are lost.</summary>
-        public Task<string> NextAsync(string sequence, int width, string company = "", string branch = "")
+        public Task<string> NextAsync(string sequence, int width, string company = null, string branch = null)
         {
             return NextAsync(Sequence.Of(sequence, width, company, branch));
         }
@@ -66,10 +69,11 @@ namespace Tranca
         /// The next number of a chained sequence, where each document has the hash of the one before. Others wait in a queue,
         /// also tasks of the same owner and programs in other languages, until <paramref name="document"/> has made the document
         /// and given its hash. After an error the number goes to the next one, unless the document was sent
-        /// (<see cref="ReservedNumber.DepartAsync"/>): then somebody has to settle it first.
+        /// (<see cref="ReservedNumber.DepartAsync"/>): then somebody has to settle it first. The same holds after a crash,
+        /// unless <see cref="Sequence.HashOf"/> can tell what has happened.
         /// </summary>
         public Task<ReservedNumber> ChainAsync(
-            string sequence, int width, Func<ReservedNumber, Task<string>> document, string company = "", string branch = "")
+            string sequence, int width, Func<ReservedNumber, Task<string>> document, string company = null, string branch = null)
         {
             return ChainAsync(Sequence.Of(sequence, width, company, branch), document);
         }
@@ -82,13 +86,13 @@ namespace Tranca
             Sequence sequence, Func<ReservedNumber, Task<string>> document,
             CancellationToken cancellationToken = default(CancellationToken), LockScope within = null)
         {
-            var queue = Scoped("sequence " + sequence.Name, sequence.Company, sequence.Branch);
+            var queue = Scoped("sequence " + sequence.Name, sequence.Company ?? "", sequence.Branch ?? "");
             // The lock guards the chain in the cluster, and no rows, so it is also right inside a transaction.
             var options = new LockOptions { Within = within, GuardsRows = false };
             return RunBlockAsync(options, new[] { queue }, async held =>
             {
                 // The next one in the queue must not come before an abandoned number is back. So this call is not canceled.
-                var number = await ReserveAsync(sequence).ConfigureAwait(false);
+                var number = await ReserveInChainAsync(sequence).ConfigureAwait(false);
                 string hash;
                 try
                 {
@@ -112,6 +116,24 @@ namespace Tranca
             }, cancellationToken);
         }
 
+        private async Task<ReservedNumber> ReserveInChainAsync(Sequence sequence)
+        {
+            ReservedNumber lost;
+            try
+            {
+                return await ReserveAsync(sequence).ConfigureAwait(false);
+            }
+            catch (RefusedException refusal) when (refusal.Code == "chainOpen" && sequence.HashOf != null)
+            {
+                var doubts = await InDoubtAsync(sequence).ConfigureAwait(false);
+                lost = doubts.FirstOrDefault(one => one.Id == (long?)refusal.Problem["id"] && one.Document == HolderLost);
+                if (lost == null) throw;
+            }
+            var hash = await sequence.HashOf(lost).ConfigureAwait(false);
+            await (hash == null ? lost.RollbackAsync("the program has found no stored document") : lost.LinkAsync(hash)).ConfigureAwait(false);
+            return await ReserveAsync(sequence).ConfigureAwait(false);
+        }
+
         /// <summary>A number that was reserved before, perhaps by a program that is gone.</summary>
         /// <param name="reservation">What <see cref="ReservedNumber.Reservation"/> was.</param>
         public ReservedNumber Reservation(string reservation)
@@ -120,7 +142,7 @@ namespace Tranca
         }
 
         /// <summary>
-        /// Numbers whose documents were sent, also those of programs that are gone. Ask the receiver of each document, then
+        /// Numbers whose documents were sent, or whose holders were lost. Find out what became of each document, then
         /// confirm the number, or roll it back with evidence. Without a period, it finds those of all periods.
         /// </summary>
         public async Task<IReadOnlyList<ReservedNumber>> InDoubtAsync(
@@ -167,8 +189,8 @@ namespace Tranca
         {
             var path = "/v1/sequences/" + Uri.EscapeDataString(sequence.Name) + "/" + verb;
             var asked = Json.From(more);
-            asked["company"] = sequence.Company;
-            asked["branch"] = sequence.Branch;
+            if (sequence.Company != null) asked["company"] = sequence.Company;
+            if (sequence.Branch != null) asked["branch"] = sequence.Branch;
             asked["period"] = sequence.Period;
             asked["seedIfAbsent"] = sequence.StartAfter;
             var spec = sequence.Spec ?? (sequence.Width == null ? null : new { kind, width = sequence.Width });

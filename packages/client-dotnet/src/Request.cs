@@ -45,14 +45,16 @@ namespace Tranca
 
         /// <summary>
         /// Returns true if the refusal shows that the gateway is older than this library: it has no seats, or does not know a
-        /// field of a lock request.
+        /// field of a request for a lock or a number.
         /// </summary>
         internal bool IsTooNewFor(RefusedException refusal)
         {
             if (Path == "/v1/ops/seat.acquire" || Path == "/v1/ops/seat.release") return refusal.Code == "notFound";
             var field = (string)refusal.Problem["field"];
-            return Path == "/v1/ops/lock.acquire" && (field == "call" || field == "proofs" || field == "hints")
-                && (string)refusal.Problem["expectation"]?["code"] == "field";
+            var isNew = Path == "/v1/ops/lock.acquire"
+                ? field == "call" || field == "proofs" || field == "hints"
+                : field == "reuse" && Path.StartsWith("/v1/sequences/", StringComparison.Ordinal);
+            return isNew && (string)refusal.Problem["expectation"]?["code"] == "field";
         }
 
         /// <summary>Null: it opens that session.</summary>

@@ -6,8 +6,8 @@ using Newtonsoft.Json.Linq;
 namespace Tranca
 {
     /// <summary>
-    /// A reserved number of a gapless sequence. Confirm it after the COMMIT of the record that has it. If the program forgets
-    /// it, the number goes to the next one who asks.
+    /// A reserved number of a gapless sequence. Confirm it after the COMMIT of the record that has it. If the program ends
+    /// before it has confirmed the number or rolled it back, the number is in doubt.
     /// </summary>
     public sealed class ReservedNumber
     {
@@ -29,7 +29,7 @@ namespace Tranca
         /// <summary>The number was issued before and was returned, so larger numbers may be on documents already.</summary>
         public bool IsReissued { get; }
 
-        /// <summary>Only of a number in doubt: the key that <see cref="DepartAsync"/> got.</summary>
+        /// <summary>Only of a number in doubt: the key that <see cref="DepartAsync"/> got, or <c>holderLost</c>.</summary>
         public string Document { get; }
 
         /// <summary>Keep it with the document until the number is confirmed: any session can settle the number with it.</summary>
@@ -50,12 +50,15 @@ namespace Tranca
         /// </summary>
         public string LossReason => holding == null ? null : holdings.ReasonOf(holding);
 
+        internal long? Id { get; }
+
         internal ReservedNumber(ICaller caller, string owner, JObject result, Holdings holdings = null, Holding holding = null)
         {
             this.holdings = holdings;
             this.holding = holding;
             this.caller = caller;
             this.owner = owner;
+            Id = (long?)result["id"];
             Value = (string)result["value"];
             Text = (string)result["prefix"] + Value;
             Period = (string)(result["period"] ?? result["scope"]?["period"]);

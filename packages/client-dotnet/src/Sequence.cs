@@ -20,11 +20,14 @@ namespace Tranca
         /// <summary>The name of the sequence.</summary>
         public string Name { get; }
 
-        /// <summary>Each company has numbers of its own.</summary>
-        public string Company { get; set; } = "";
+        /// <summary>
+        /// Each company has numbers of its own. Null counts as omitted. For a counter without a company beside counters that have
+        /// one, set <c>""</c>.
+        /// </summary>
+        public string Company { get; set; }
 
-        /// <summary>Each branch of the company has numbers of its own.</summary>
-        public string Branch { get; set; } = "";
+        /// <summary>Each branch of the company has numbers of its own. Null and <c>""</c> are as in <see cref="Company"/>.</summary>
+        public string Branch { get; set; }
 
         /// <summary>For a backdated document: <c>2025</c>, <c>2025-12</c> or <c>2025-12-31</c>. Null: the current period.</summary>
         public string Period { get; set; }
@@ -34,16 +37,17 @@ namespace Tranca
 
         /// <summary>
         /// The whole definition of the sequence, as docs/protocol.md describes it, for use in place of <see cref="Width"/>:
-        /// <c>new { kind = "gapless", width = 6, reset = "year" }</c>. If neither property is set, the sequence must exist.
+        /// <c>new { kind = "gapless", width = 6, reset = "year", utcOffsetMinutes = -180 }</c>.
+        /// If neither property is set, the sequence must exist.
         /// Only the overloads of <c>Numbers.DrawAsync</c> that take no <see cref="Owner"/> argument then create it, as a gapless
         /// sequence of nine digits.
         /// </summary>
         public object Spec { get; set; }
 
-        /// <summary>The largest number in use: a counter that is not there yet starts after it.</summary>
+        /// <summary>The largest number in use: a counter that is not there yet starts after it. Zero means the start of the sequence.</summary>
         public string StartAfter { get; set; }
 
-        /// <summary>After this time a reserved number returns. Null: as the definition says. A draw has its own time.</summary>
+        /// <summary>After this time a reservation ends. Null: as the definition says. A draw has its own time.</summary>
         public TimeSpan? ReservationTime { get; set; }
 
         /// <summary>
@@ -51,6 +55,18 @@ namespace Tranca
         /// may run in the background. It must use the connection that it gets, and leave it open.
         /// </summary>
         public Func<DbConnection, DrawnNumber, Task<bool>> HasDocument { get; set; }
+
+        /// <summary>
+        /// If true, a number of <c>ReserveAsync</c> or <c>ChainAsync</c> is issued again after a crash or a time limit. Set it only
+        /// if your program itself checks whether a document has a number. By default, such a number stays in doubt.
+        /// </summary>
+        public bool Reuse { get; set; }
+
+        /// <summary>
+        /// Returns the hash of the stored document that has this number, or null if no document has it. <c>ChainAsync</c> calls it
+        /// if the program before has ended in the middle of its document. Without it, the chain then waits for a person.
+        /// </summary>
+        public Func<ReservedNumber, Task<string>> HashOf { get; set; }
 
         /// <summary>True if a missing sequence is created with <see cref="DefaultSpec"/>.</summary>
         internal bool IsCreatedByDefault { get; private set; }

@@ -149,7 +149,7 @@ internal static class Invoices
     private static async Task BackdatedAsync()
     {
         var maria = tranca.Owner("maria");
-        var yearly = new Sequence("yearly") { Period = "2020", Spec = new { kind = "gapless", width = 6, reset = "year" } };
+        var yearly = new Sequence("yearly") { Period = "2020", Spec = new { kind = "gapless", width = 6, reset = "year", utcOffsetMinutes = 0 } };
         await FailsAsync<OperationCanceledException>(() => numbers.TransactionAsync(connection, async (transaction, draw) =>
         {
             await numbers.DrawAsync(transaction, maria, yearly);

@@ -138,7 +138,7 @@ internal static class Morning
     private static async Task PeriodsAsync(Client tranca)
     {
         var maria = tranca.Owner("maria");
-        var spec = new { kind = "gapless", digits = "soma1", width = 6, reset = "year", prefix = "A" };
+        var spec = new { kind = "gapless", digits = "soma1", width = 6, reset = "year", utcOffsetMinutes = 0, prefix = "A" };
         var old = await maria.ReserveAsync(new Sequence("yearly") { Branch = "01  ", Period = "2020", Spec = spec, StartAfter = "000007" });
         await old.DepartAsync("key");
         var doubt = (await maria.InDoubtAsync(new Sequence("yearly") { Branch = "01  " })).Single();

@@ -182,13 +182,15 @@ internal static class Web
                 Print("an outage", waited, next.IsCompleted ? "at once" : "waits", await CodeAsync(next));
             }
 
-            // Imitate an older gateway, which knows neither license seats nor the field `call` of a lock request.
+            // Imitate an older gateway, which knows neither license seats nor the fields `call` and `reuse`.
             between.Answer = (path, body) =>
-                path.Contains("seat") ? Problem(404, "notFound") : body.Contains("\"call\"") ? Problem(400, "invalid", "call", "field") : null;
+                path.Contains("seat") ? Problem(404, "notFound") : body.Contains("\"call\"") ? Problem(400, "invalid", "call", "field")
+                : body.Contains("\"reuse\"") ? Problem(400, "invalid", "reuse", "field") : null;
             await UntilAsync(() => Task.FromResult(fast.IsConnected));
             var tooNew = fast.WithLockAsync("e", Nothing);
             Print("an older gateway", await CodeAsync(tooNew), tooNew.Exception.InnerException.Message.EndsWith("tranca upgrade check"),
-                await CodeAsync(fast.Seat(4000, "ana").AcquireAsync(Hour)));
+                await CodeAsync(fast.Seat(4000, "ana").AcquireAsync(Hour)),
+                await CodeAsync(fast.Owner("ana").ReserveAsync(new Sequence("nf") { Reuse = true })));
             between.Answer = null;
             var locks = new[] { new { name = "e" } };
             Print("the program's own mistakes", await CodeAsync(fast.Owner("ana").RequestAsync("lock.acquire", new { locks, hints = 7 })),
@@ -317,7 +319,7 @@ internal static class NewYear
             await tranca.Seat(4010, "ana", "sales").AcquireAsync(TimeSpan.FromHours(1));
             var refused = tranca.Seat(4010, "bia", "sales").AcquireAsync(TimeSpan.FromHours(1));
             await Task.WhenAny(refused);
-            var yearly = new Sequence("nf") { Spec = new { kind = "gapless", width = 6, reset = "year" } };
+            var yearly = new Sequence("nf") { Spec = new { kind = "gapless", width = 6, reset = "year", utcOffsetMinutes = 0 } };
             var before = await tranca.Owner("ana").ReserveAsync(yearly);
             empty.SetDate(new DateTime(2021, 1, 1));
             var after = await tranca.Owner("ana").ReserveAsync(yearly);

@@ -91,6 +91,7 @@ for (const { name, missing, compile } of compilers) {
       'Holders.cs',
       'Handles.cs',
       'LockRules.cs',
+      'NumberRules.cs',
       'Outage.cs',
       'Web.cs',
     ].map((source) => join(packageRoot, 'test', source))
@@ -126,7 +127,7 @@ for (const { name, missing, compile } of compilers) {
         'no names, no session: True 0 True',
         'an outage: unreachable at once unreachable',
         'an outage: unreachable waits unreachable',
-        'an older gateway: levelTooLow True levelTooLow',
+        'an older gateway: levelTooLow True levelTooLow levelTooLow',
         "the program's own mistakes: invalid invalid notFound",
         'too many: unreachable True',
         'too many leases: busy',
@@ -159,6 +160,16 @@ for (const { name, missing, compile } of compilers) {
         'lost before the draw: notHolder 0',
         'lost before verify: notHolder',
         'a job after the lock: 000000001 1',
+      ])
+    })
+
+    t.test('a slip or a crash issues no number twice', async (t) => {
+      t.strictSame((await say('NumberRules', gateway.url, `numbers-${randomUUID()}`)).trim().split('\n'), [
+        'no branch: scopeOfCounters scopeOfCounters 01',
+        'offset and prefix: statedOffset A01 prefixOfSequence A01',
+        'lost: 01 02 02 holderLost',
+        'a chain: chainOpen True',
+        'it goes on: stored 01>02 h02>03 chainOpen',
       ])
     })
 
