@@ -27,6 +27,7 @@ async function erp(t: Test) {
   t.teardown(() => session.close())
   return {
     session,
+    server,
     at: (branch: string, company = '01') => server.thread('Ana', { company, branch }),
     /** Issues the number after `last` with the requests of library 0.1.0. */
     async issuedBefore(name: string, company: string, branch: string, last: string, hash?: string) {
@@ -109,6 +110,57 @@ await t.test('a chain of a shared table goes on with its hash', async (t) => {
   const waiting = chain(second)
   t.equal(await first.run('U_TrLink', 'h12'), true)
   t.equal(await waiting, '000013 h12')
+})
+
+await t.test('only U_TrGetSXENum gets the number of a session that has ended', async (t) => {
+  const { at, server, session } = await erp(t)
+  const thread = at('0101')
+  const end = async () => {
+    await fetch(
+      `${gateway.url}/v1/sessions/${[...server.globals].find(([name]) => name.startsWith('TRANCA_SESSION'))![1]}`,
+      { method: 'DELETE' },
+    )
+    await thread.run('U_TrKeep')
+  }
+  t.equal(await thread.run('U_TrGetSXENum', 'SFT', 'FT_DOC'), '000001')
+  await end()
+  await session.request({ op: 'sequence.configure', name: 'SFT.FT_DOC', chained: true })
+  t.equal(await thread.run('U_TrChain', 'SFT', 'FT_DOC'), '000001')
+  await end()
+  t.equal(await thread.run('U_TrChain', 'SFT', 'FT_DOC'), '')
+  t.match(await thread.run('U_TrError'), /bHashOf.*tranca sequence in-doubt/)
+  const problem = { type: 'invalid', status: 400, field: 'reuse', detail: 'reuse' }
+  server.hears = { status: 400, page: JSON.stringify(problem) }
+  t.match(await issue(thread, 'SFT', 'FT_DOC'), /tranca upgrade check$/, 'an older gateway')
+})
+
+await t.test('a chain goes on after a thread has died, if the program knows the document', async (t) => {
+  const { at, issuedBefore, server, session } = await erp(t)
+  await issuedBefore('SFT.FT_DOC', '01', '0101', '000000')
+  await session.request({ op: 'sequence.configure', name: 'SFT.FT_DOC', chained: true })
+  const chain = async (thread: Thread, hashOf: Value) => {
+    const number = await thread.run('U_TrChain', 'SFT', 'FT_DOC', null, null, null, null, hashOf)
+    return number === '' ? thread.run('U_TrCode') : `${await thread.run('U_TrPrevious')}>${number}`
+  }
+  const afterDeath = async () => {
+    server.threads.delete(Math.max(...server.threads))
+    await keeper.run('U_TrKeep')
+    return at('0101')
+  }
+  const keeper = at('0101')
+  t.equal(await chain(at('0101'), null), '>000002')
+  let thread = await afterDeath()
+  t.equal(await chain(thread, null), 'chainOpen')
+  t.equal(await chain(thread, () => null), 'invalid', 'Nil is no answer')
+  t.equal(await chain(thread, (number) => `h${number}`), 'h000002>000003')
+  thread = await afterDeath()
+  t.equal(await chain(thread, () => false), 'h000002>000003')
+  t.equal(await thread.run('U_TrDepart', 'key'), true)
+  t.equal(
+    await chain(await afterDeath(), () => false),
+    'chainOpen',
+    'a document that was sent needs evidence',
+  )
 })
 
 await t.test("letters, padded values, and the ERP's arguments", async (t) => {

@@ -1,5 +1,5 @@
 import { createHash, randomUUID } from 'node:crypto'
-import type { Box, BuiltIn, Surroundings, Value } from './thread.ts'
+import type { Box, BuiltIn, CodeBlock, Surroundings, Value } from './thread.ts'
 import { Thread } from './thread.ts'
 import type { Program } from './tree.ts'
 
@@ -110,6 +110,7 @@ export class ApplicationServer {
           value === null || value === 0 || (typeof value === 'string' && value.trim() === ''),
         encodeutf8: (text: string) =>
           noCharacter.test(text) ? null : Buffer.from(text, 'utf8').toString('latin1'),
+        eval: (block: CodeBlock, ...given: Value[]) => block(...given),
         fwuuidv4: () => randomUUID().replaceAll('-', ''),
         getenvserver: () => environment,
         getglbvalue: (name: string) => this.globals.get(name) ?? '',
@@ -141,6 +142,8 @@ export class ApplicationServer {
         type: (name: string) => (name === 'cUserName' ? 'C' : 'U'),
         upper: (text: string) => text.toUpperCase(),
         val: (text: string) => Number.parseFloat(text) || 0,
+        valtype: (value: Value) =>
+          (({ string: 'C', boolean: 'L', number: 'N' }) as Record<string, string>)[typeof value] ?? 'U',
         xfilial: (alias: string) => branch.slice(0, this.#shared[alias]?.branchSize).padEnd(branch.length),
         ...functions,
       },

@@ -1,7 +1,9 @@
 import { mustFit } from './signatures.ts'
 import type { Expression, Program, Statement } from './tree.ts'
 
-export type Value = string | number | boolean | null | Value[] | Json
+export type Value = string | number | boolean | null | Value[] | Json | CodeBlock
+/** The library has no code block of its own, so a test passes a function for one. */
+export type CodeBlock = (...given: Value[]) => Value
 /** What `@name` gives to a function, so that it can change the variable. */
 export interface Box {
   value: Value

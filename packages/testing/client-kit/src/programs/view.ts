@@ -77,7 +77,8 @@ export async function viewOf(
   )
   for (const number of found) {
     if (number?.state === 'confirmed') confirmed.add(number.value)
-    if (number?.state === 'reserved' || number?.state === 'inDoubt')
+    // The number of a lost holder stays in doubt, and nobody holds it.
+    if (number?.state === 'reserved' || (number?.state === 'inDoubt' && number.document !== 'holderLost'))
       facts.add(fact.number(number.owner ?? '', number.value))
   }
   return { facts, exclusive, queued, confirmed }
