@@ -89,7 +89,7 @@ public final class NumberRulesTest {
     assertEquals("stored 01>02", link(number -> Optional.of("stored " + number.text())));
     crash(ft);
     assertEquals("h02>03", link(number -> Optional.empty()));
-    assertEquals("invalid", assertThrows(RefusedException.class, () -> ana.chain(ft, Owner.FOREVER, number -> "")).code());
+    assertEquals("malformed", assertThrows(RefusedException.class, () -> ana.chain(ft, Owner.FOREVER, number -> "")).code());
     assertEquals("a refused hash leaves the number in doubt", "h04>05", link(number -> Optional.of("h04")));
     ana.reserve(ft).depart("key");
     assertEquals("chainOpen", assertThrows(RefusedException.class, () -> link(number -> Optional.empty())).code());
