@@ -251,12 +251,12 @@ class ScheduledTasks(unittest.TestCase):
             list(servers.map(self.model.run, [DATABASE] * 12))
         self.assertEqual((task.call_count, self.is_due()), (1, False))
 
-    def check_loss(self, lose: Callable[[], object], error: type[Exception]) -> None:
+    def check_loss(self, lose: Callable[[], object], error: type[Exception], level: str = "ERROR") -> None:
         def task() -> None:
             pool.get("ir.sequence.type").create([{"name": "Written by the task"}])
             lose()
 
-        with self.assertLogs("trytond.ir.cron", "ERROR"), self.assertRaises(error):
+        with self.assertLogs("trytond.ir.cron", level), self.assertRaises(error):
             self.run_tasks(task)
         with transaction():
             self.assertEqual(pool.get("ir.sequence.type").search([("name", "=", "Written by the task")]), [])
@@ -271,12 +271,19 @@ class ScheduledTasks(unittest.TestCase):
     def test_a_task_whose_draw_fails_after_the_loss_stays_due(self) -> None:
         sequences = Sequences()
         sequences.create()
+        causes = []
 
         def draw_after_loss() -> None:
             self.force_lock()
-            sequences.model(sequences.id_).get()
+            try:
+                sequences.model(sequences.id_).get()
+            except UserError as error:
+                causes.append(error.__cause__.code)
+                raise
 
-        self.check_loss(draw_after_loss, tranca.Refused)
+        # Tryton 7.0 logs the UserError of a task only as information.
+        self.check_loss(draw_after_loss, tranca.Refused, "INFO")
+        self.assertEqual(causes, ["notHolder"])
 
     def test_a_task_whose_machine_slept_commits_nothing_and_stays_due(self) -> None:
         def sleep() -> None:
