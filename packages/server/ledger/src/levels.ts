@@ -12,3 +12,9 @@ export const NO_HASH_ESCROW_LEVEL = 10
  * follows hints.
  */
 export const CALL_LOCKS_LEVEL = 10
+
+/**
+ * From this feature level on, a database is refused for the counter of another database that is in use. A database's row
+ * then has `sessions`, and an administrator can accept a database before it shares a counter.
+ */
+export const SECOND_DATABASE_LEVEL = 10

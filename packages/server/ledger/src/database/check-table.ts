@@ -11,9 +11,11 @@ import { noteUncommitted } from './held-doubts.ts'
 import { changeOfPlace, isInFormerPlace } from './moves.ts'
 import { renamingsOf } from './renamings.ts'
 import { isComplete, isEmptied, nextTask, ownMarkCounter, type Report, reportOf } from './report.ts'
+import { awaitOtherDatabases, changeOfSessions } from './second-database.ts'
 import { beginSurvey, continueSurvey, isSurveyTask } from './survey.ts'
 import {
   CHECKED,
+  IDLE_MS,
   markOf,
   markText,
   STEPS_MAX,
@@ -34,7 +36,6 @@ import { changeOfTables, examineStart, isDatabase, noteOtherTable } from './two-
  * whether a check is due, and one check in that time is enough.
  */
 const BUSY_MS = 1_500
-const IDLE_MS = 60_000
 /**
  * For this time after rows were first missed, or a second table with the same id was found, the table is checked as
  * often as a table that gets new rows.
@@ -64,7 +65,9 @@ export const sequenceCheckTable: SessionCommand<'sequence.checkTable'> = {
     const isUnknown = request.start === 'otherServer' && database?.value.mark === undefined
     if (isUnknown) return { ok: true, value: { verdict: 'copy' } }
     if (database === undefined) return { ok: true, value: {} }
-    return { ok: true, value: answer(state, session, database, request) }
+    const result = answer(state, session, database, request)
+    const lastTask = request.start !== undefined && result.verdict === 'checked' ? request.task : undefined
+    return { ok: true, value: (lastTask && awaitOtherDatabases(state, database, lastTask)) ?? result }
   },
 }
 
@@ -204,15 +207,12 @@ function acceptUnmarked(state: State, database: Database, task: Task, report: Re
  * Records that a table check has begun or failed. Each check counts as failing until its result arrives, so failures
  * are also detected for clients that do not report them.
  */
-function noteCheckAttempt(
-  { core, sequences }: State,
-  { client }: Session,
-  database: Database,
-  failure?: string,
-): void {
+function noteCheckAttempt(state: State, { id, client }: Session, database: Database, failure?: string): void {
+  const { core, sequences } = state
   const { failing } = database.value
   const cause = failure === undefined && failing !== undefined ? failing : { client, failure: failure ?? '-' }
   sequences.databases.change(database, {
+    ...changeOfSessions(state, database, id),
     failing: {
       ...cause,
       tries: (failing?.tries ?? 0) + 1,

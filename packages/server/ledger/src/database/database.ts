@@ -181,6 +181,8 @@ export const databaseShape = rowOf({
    * database lacks.
    */
   otherCatalog: optional(observer),
+  /** Some of the sessions that have checked the table. While one of them lives, a program of this database runs. */
+  sessions: optional(list(count)),
 })
 export type DatabaseRow = TypeOf<typeof databaseShape>
 

@@ -3,6 +3,7 @@ import { NamespaceTable, type SortedTable } from '../capacity/namespace-table.ts
 import type { Core } from '../core.ts'
 import type { Session } from '../graph.ts'
 import type { DatabaseWork, WorkOf } from '../job/jobs.ts'
+import { SECOND_DATABASE_LEVEL } from '../levels.ts'
 import { byCodeUnits, nameKey } from '../names.ts'
 import type { Binding, Counter } from '../sequence/sequence.ts'
 import { Confirmed, confirmedKey, Database, type DatabaseChange, type DatabaseRow } from './database.ts'
@@ -102,25 +103,27 @@ export class Databases {
     }
     const [from, to] = [former.value, present.value]
     const isSuccessor = this.isSame(from.namespace, to.first, from.id)
+    // The new id may share the counters that the former id could share.
+    const inherits = this.#core.level >= SECOND_DATABASE_LEVEL && to.first === undefined && !to.isAccepted
     this.change(present, {
       order: from.order,
       emptied: to.emptied ?? from.emptied,
       heldUpTo: Math.max(from.heldUpTo, to.heldUpTo),
       missingSinceMs: to.missingSinceMs ?? from.missingSinceMs,
       uncommitted: [...(from.uncommitted ?? []), ...(to.uncommitted ?? [])],
-      ...(isSuccessor && { first: from.first, isAccepted: from.isAccepted }),
+      ...((isSuccessor || inherits) && { first: from.first, isAccepted: from.isAccepted }),
     })
     for (const alias of [former, ...this.#aliasesOf(former)]) this.change(alias, { aliasOf: to.id })
   }
 
   /**
    * Clears the warnings that a database shares a counter, was emptied, or has marker rows of unknown origin, because an
-   * administrator has read and accepted them.
+   * administrator has read and accepted them. The database may then draw from the counters of other databases.
    */
   accept(database: Database): void {
     const { first, emptied } = database.value
     this.change(database, {
-      isAccepted: first !== undefined,
+      isAccepted: first !== undefined || this.#core.level >= SECOND_DATABASE_LEVEL,
       isEmptied: false,
       twinMs: undefined,
       aheadMs: undefined,
@@ -248,6 +251,15 @@ export class Databases {
   }
 
   /**
+   * Returns the databases that have confirmed numbers of the counter with this key, or of another period of that counter.
+   * The oldest database comes first.
+   */
+  usersOf(key: string): Database[] {
+    const users = new Set([...(this.#byScope.get(scopeKeyOf({ key })) ?? [])].map((one) => one.database))
+    return [...users].sort(({ value: a }, { value: b }) => a.order - b.order || a.id - b.id)
+  }
+
+  /**
    * Returns the confirmed numbers of a counter whose rows are missing from a database's table, and that no
    * administrator has declared as a gap or accepted.
    */
@@ -319,10 +331,7 @@ export class Databases {
     if (database === undefined || this.isFull(session.namespace)) return undefined
     const confirmed = new Confirmed(database, counter, generation)
     this.linkConfirmed(confirmed)
-    const sharing = new Set([...this.#byScope.get(scopeKeyOf(counter))!].map((one) => one.database))
-    const [first, ...later] = [...sharing].sort(
-      ({ value: a }, { value: b }) => a.order - b.order || a.id - b.id,
-    )
+    const [first, ...later] = this.usersOf(counter.key)
     for (const second of later) {
       if (second.value.first === undefined) this.change(second, { first: first!.value.id })
     }
@@ -408,6 +417,6 @@ function generationOf(wallMs: number): number {
   return Math.max(0, Math.floor(wallMs / GENERATION_MS))
 }
 
-function scopeKeyOf({ key }: Counter): string {
+function scopeKeyOf({ key }: Pick<Counter, 'key'>): string {
   return key.slice(0, key.lastIndexOf('\0'))
 }

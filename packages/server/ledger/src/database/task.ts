@@ -12,10 +12,12 @@ export type TableCheckResult = ResultOf<'sequence.checkTable'>
 export type Task = NonNullable<TableCheckRequest['task']>
 export type TaskSpan = Task['spans'][number]
 
+/** The time between two checks of a table that gets no new rows. */
+export const IDLE_MS = 60_000
 export const WAIT_MS = 500
 /**
  * The limit on the steps in which a table check waits, either for a lagging replica or for a client to report from
- * another table with the same id.
+ * another table.
  */
 export const WAITS_MAX = 10
 export const STEPS_MAX = 100

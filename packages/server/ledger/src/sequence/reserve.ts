@@ -1,6 +1,7 @@
 import { expect } from '@tranca/messages'
 import type { RequestOf, ResultOf } from '@tranca/protocol'
 import { prefixOf } from '@tranca/protocol/internal'
+import { checkSecondDatabase } from '../database/second-database.ts'
 import type { Session } from '../graph.ts'
 import { noteWork } from '../license/activity.ts'
 import { WAIT_MS_MAX } from '../limits.ts'
@@ -56,6 +57,7 @@ export const sequenceReserve: SessionCommand<'sequence.reserve', Looked> = {
       (request.database === undefined
         ? undefined
         : (checkTestCopy(sequences, session, place.sequence, request.database) ??
+          checkSecondDatabase(state, session, place, request.database) ??
           checkBindable(state, session, name, place))) ??
       (request.confirm !== undefined && place.sequence?.isChained
         ? refuse('needsHash', { name })
