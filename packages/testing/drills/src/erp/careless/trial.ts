@@ -93,7 +93,22 @@ export class Trial {
     if (company.setting.client === 'emergency') return this.#withoutCluster(driver, long)
     await company.query(CURE, company.copyName)
     const ofCopy = await company.start(company.copyName)
+    await this.#acceptCopy(ofCopy)
     for (const name of ['commit', 'rollback', 'two'] as const) await this.#play(ofCopy, name)
+  }
+
+  /** The copy is a second database on the common counter. Its first draw must fail, and name the command that helps. */
+  async #acceptCopy(driver: Driver): Promise<void> {
+    const company = this.#company
+    const act = actOf('commit', company.nextId(), this.#random.pick(this.#formsOf('commit')), false)
+    const { error = 'no error', message = '' } = await company.inTime(
+      driver.play(act),
+      'a second database hangs',
+    )
+    const command = /tranca (sequence databases --accept \d+ --reason TEXTO? -n \w+)/.exec(message)?.[1]
+    if (error !== 'invalid' || command === undefined)
+      throw new StallError(`a second database gave ${error} ${message}`)
+    await company.site.cluster.tranca(...command.split(' '))
   }
 
   async #judge(): Promise<Result> {

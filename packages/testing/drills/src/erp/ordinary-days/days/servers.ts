@@ -64,6 +64,33 @@ export const serverDays = {
         await program.stop()
       }),
   },
+  'empty-database': {
+    about: 'a program with the settings of production starts on an empty database, and must get no number',
+    engines: serverEngines,
+    play: (scene: Scene) =>
+      each(scene, async (erp) => {
+        const name = `${erp.name}_empty`
+        await Promise.all([scene.databases.create(name), whenPosting([erp], scene.signal)])
+        const program = await startWorker(erp, { env: { ERP_DATABASE: name } })
+        expectAnswer(erp, 'a draw in the empty database', await erp.post(program, [['draw']]), 'invalid')
+        await program.stop()
+      }),
+  },
+  'new-container': {
+    about: 'an empty server replaces the database, while idle workers of the old one still run',
+    engines: serverEngines,
+    async play(scene: Scene) {
+      const workers = await each(scene, (erp) => startWorker(erp))
+      const replace = async () => {
+        await each(scene, (erp) => erp.archive())
+        await (await scene.databases.replaceServer()).close()
+        for (const erp of scene.erps) await erp.createDatabase()
+      }
+      await afterHours(scene, () => stopped(scene, replace))
+      await whenPosting(scene.erps, scene.signal)
+      await Promise.all(workers.map((worker) => worker.stop()))
+    },
+  },
   replica: {
     about: 'a program with all rights opens a replica, which later lags',
     engines: serverEngines,
