@@ -190,9 +190,12 @@ export function readerOf(
   const forms = catalogs
     .flatMap(({ texts, say }) =>
       Object.entries(texts).map(([code, text]) => {
-        const source = text
-          .replace(/[.*+?^$()|[\]\\]/g, '\\$&')
-          .replace(PLACEHOLDER, (_, name, mark) => `(?<${name}>${mark === 'word' ? '\\S+' : '.+?'})`)
+        const seen = new Set<string>()
+        const source = text.replace(/[.*+?^$()|[\]\\]/g, '\\$&').replace(PLACEHOLDER, (_, name, mark) => {
+          if (seen.has(name)) return `\\k<${name}>`
+          seen.add(name)
+          return `(?<${name}>${mark === 'word' ? '\\S+' : '.+?'})`
+        })
         const make = (values?: Values) => (say as Say)(code, values)
         return { pattern: new RegExp(`^${source}$`), size: text.replace(PLACEHOLDER, '').length, make }
       }),

@@ -26,6 +26,7 @@ export interface Draw {
   /** Absent: it uses no table. */
   readonly database?: number
   readonly kind?: 'gapless' | 'fast'
+  readonly seedIfAbsent?: string
 }
 
 export type ListOptions = NonNullable<Parameters<typeof readDocuments>[2]> & {
@@ -135,10 +136,10 @@ export class Company {
 
   readonly #answered: number[] = []
 
-  reserve(name: string, { company = '01', period = '', database, kind = 'gapless' }: Draw = {}) {
+  reserve(name: string, { company = '01', period = '', database, kind = 'gapless', ...seed }: Draw = {}) {
     const spec = { ...FORM, kind, reset: period === '' ? 'never' : 'year' }
     const about = { owner: 'u', name, scope: { company, branch: '', period }, ...(database && { database }) }
-    const drawn = kind === 'fast' ? undefined : this.send({ op: 'sequence.reserve', ...about, spec })
+    const drawn = kind === 'fast' ? undefined : this.send({ op: 'sequence.reserve', ...about, ...seed, spec })
     const value = drawn?.value ?? this.send({ op: 'sequence.next', ...about, spec, count: 1 }).first
     const end = (op: 'sequence.confirm' | 'sequence.rollback' | 'sequence.depart', more = {}) =>
       drawn && this.send({ op, ...about, value, id: drawn.id, ...more })

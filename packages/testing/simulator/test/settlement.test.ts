@@ -305,7 +305,10 @@ t.test('two spellings of a sequence that began after the backup give no plan', a
       problem: 'spellings',
     })
   }
-  const two = afterRestore({}, { lost: (one) => [one.post('cte', 3), one.post('CTE', 2)] })
+  const two = afterRestore(
+    {},
+    { lost: (one) => [one.post('cte', 3), one.post('CTE', 2, { seedIfAbsent: '0' })] },
+  )
   t.strictSame(
     await two.settle(two.documents, SURE),
     settled(...RELEASED, 'expect cte 3', 'expect CTE 2', 'open'),
