@@ -70,6 +70,8 @@ export function addNode(kit: Kit, program: Command): void {
         // The only one that may touch addresses is started while this process may start it.
         const machine = config.virtualAddress && openAddressMachine(config.virtualAddress, user)
         if (user !== undefined) becomeUser(user)
+        // Keep the files private also in a data directory whose mode this user may not change.
+        process.umask(0o077)
         const { probeClientPort, probeHttpPort } = await import('@tranca/health/internal/probe')
         const probeEndpoint = { client: probeClientPort, http: probeHttpPort }
         let gateway: GatewayThread | undefined
@@ -177,6 +179,26 @@ export function addNode(kit: Kit, program: Command): void {
           context.out.line(`${name}: ${String(value)}`)
         context.out.say(containerFiles(context.io.env) === undefined ? 'say.repaired' : 'container.repaired')
       })
+    },
+  )
+
+  leaf(
+    kit,
+    node,
+    {
+      name: 'protect',
+      help: 'help.node.protect',
+      options: [['-c, --config <file>', 'option.config', INSTALLED.node]],
+      shared: 'output',
+      examples: ['tranca node protect', 'tranca node protect -c n2.yml', 'tranca node protect -o json'],
+      exits: ['ok', 'refused', 'usage', 'damaged'],
+    },
+    async ({ io, out }, options: { config?: string }) => {
+      const { protectMember } = await import('../machine/founded.ts')
+      const report = await protectMember(options.config ?? installedConfigFile(io.env))
+      if (report !== undefined) return out.data(report, () => out.say('say.protected', { file: report.file }))
+      out.warn('say.notProtected')
+      throw new Exit(exitCodes.refused)
     },
   )
 }

@@ -146,7 +146,7 @@ async function planOf(name: string, config: string, logs: string | undefined): P
     host,
     command: [process.execPath, process.argv[1]!, 'node', 'start', '--config', config, '--until-stdin-ends'],
     logFile,
-    folders: [settings.data, dirname(logFile), backup?.directory, ...devices].filter(isThere),
+    folders: [settings.data, dirname(logFile), backup.directory, ...devices].filter(isThere),
     secrets: [
       ...pairs.map(({ key }) => key),
       tls?.browsers?.key,

@@ -62,7 +62,7 @@ export async function checkMachine(
   mustHaveRoom(context, folder, MIB)
   // Four segments of the log, and the ledger. An interrupted run has taken its room already.
   mustHaveRoom(context, config.data, hasData(config.data) ? 0 : 5 * config.storage.segmentSize)
-  if (config.backup !== undefined) mustHaveRoom(context, config.backup.directory, 0)
+  if (config.backup.directory !== undefined) mustHaveRoom(context, config.backup.directory, 0)
   await mustHaveService(context, machine)
   // Another folder is a trial.
   if (folder === INSTALLED.config) {

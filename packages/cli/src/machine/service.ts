@@ -40,13 +40,16 @@ export async function mustHaveService({ texts }: Context, { config, folder }: Ma
   if (!hasSystemd(folder)) return
   const hasUnit = await succeeds(['systemctl', 'cat', 'tranca.service'])
   if (!hasUnit || idsOf(INSTALLED.user) === undefined) throw usage(texts.get('say.noUnit'))
-  const hidden = [config.data, config.backup?.directory].find((path) => HIDDEN_FROM_UNIT.test(path ?? ''))
+  const hidden = [config.data, config.backup.directory].find((path) => HIDDEN_FROM_UNIT.test(path ?? ''))
   if (hidden !== undefined) throw usage(texts.get('say.hiddenFromUnit', { folder: hidden }))
 }
 
 /** Makes the folders for data and backups, and lets the service write there. */
 export async function allowFolders(folder: string, { backup, data }: Config): Promise<void> {
-  const wanted = [basename(data) === 'data' ? dirname(data) : data, ...(backup ? [backup.directory] : [])]
+  const wanted = [
+    basename(data) === 'data' ? dirname(data) : data,
+    ...(backup.directory ? [backup.directory] : []),
+  ]
   for (const path of wanted) {
     makeMachineFolder(dirname(path))
     mkdirSync(path, { recursive: true, mode: 0o750 })

@@ -6,6 +6,7 @@ import { INSTALLED, type InstalledConnection } from '../installed.ts'
 import { installCertificates } from './authority-folder.ts'
 import { ALARM_CA_FILE, ALARM_FILE, nodeFiles, type Secrets } from './cluster-settings.ts'
 import { giveTo, makeMachineFolder, syncFolder } from './files.ts'
+import { forbidFounding } from './founded.ts'
 import { keepingOwner } from './keep-owner.ts'
 import { certifiedHosts, type Machine } from './plan.ts'
 import { allowFolders } from './service.ts'
@@ -65,7 +66,9 @@ export async function installMachine<T extends { readonly setAside?: string | un
     certify: (member) => installCertificates(folder, { authority, member, nowMs: io.now() }),
     async prepare() {
       await allowFolders(folder, config)
-      return keepingOwner(config.data, makeDirectory)
+      const directory = await keepingOwner(config.data, makeDirectory)
+      await forbidFounding(join(folder, 'node.yml'))
+      return directory
     },
   })
   return made!

@@ -283,6 +283,7 @@ export const en = {
   'help.node.start': 'Run a member until SIGTERM or SIGINT; a leader hands leadership over before it stops',
   'help.node.repair':
     'Set a damaged directory aside; the member then rejoins, without a vote until it has caught up',
+  'help.node.protect': 'Forbid a member to found another cluster if its data is ever missing',
   'help.gate': 'Run a reverse proxy that takes a license for each request to a REST service',
   'help.service': 'Run a member as a service of Windows',
   'help.service.install': 'Install the service for a configuration, with its own account, and start it',
@@ -742,6 +743,9 @@ export const en = {
   'say.serviceRemoved': 'The service {name} was removed. Its configuration, data and logs are still there.',
   'say.askRepair':
     'This machine is {name}. After a repair, it needs the other members to get its data back. Set {data} aside?',
+  'say.protected': 'While {file} exists, this member founds no new cluster.',
+  'say.notProtected':
+    "This member belongs to no cluster yet, or its disk is not mounted. Run 'tranca node protect' when its cluster works.",
   'say.repaired':
     'Now start this node while the others have a leader: systemctl start tranca. It gets all data from them, and votes again once it has caught up.',
   'say.userNeedsTls':

@@ -289,6 +289,7 @@ export const ptBr: Readonly<Record<TextKey, string>> = {
   'help.node.start': 'Executa um membro até SIGTERM ou SIGINT; um líder entrega a liderança antes de parar',
   'help.node.repair':
     'Guarda à parte um diretório danificado; o membro volta ao cluster, sem voto até se atualizar',
+  'help.node.protect': 'Proíbe um membro de criar outro cluster se um dia faltarem os dados dele',
   'help.gate': 'Executa um proxy reverso que usa uma licença a cada requisição a um serviço REST',
   'help.service': 'Executa um membro como serviço do Windows',
   'help.service.install': 'Instala o serviço para uma configuração, com conta própria, e o inicia',
@@ -757,6 +758,9 @@ export const ptBr: Readonly<Record<TextKey, string>> = {
   'say.serviceRemoved': 'O serviço {name} foi removido. A configuração, os dados e os logs continuam lá.',
   'say.askRepair':
     'Esta máquina é {name}. Depois do reparo, ela depende dos outros membros para recuperar os dados. Guardar {data} à parte?',
+  'say.protected': 'Enquanto {file} existir, este membro não cria um cluster novo.',
+  'say.notProtected':
+    "Este membro ainda não pertence a um cluster, ou o disco dele não está montado. Execute 'tranca node protect' quando o cluster estiver funcionando.",
   'say.repaired':
     'Agora inicie este nó, enquanto os outros têm um líder: systemctl start tranca. Ele recebe deles todos os dados e volta a votar quando se atualiza.',
   'say.userNeedsTls':

@@ -148,7 +148,7 @@ export const setupEn = {
   'say.dongleNeedsLibrary':
     'a dongle is plugged in, but cannot be read: install the packages libusb-1.0-0 and libudev1, or unplug it. Nothing was changed',
   'say.initLacks':
-    '\nWithout --start, the cluster has no monitor, no recovery file and no\nautomatic renewal of certificates.',
+    '\nWithout --start, the cluster has no monitor, no recovery file and no\nautomatic renewal of certificates. When it works, run on each machine:\n  tranca node protect',
   'say.askIntro':
     'This machine becomes the first member of a new cluster.\nPress Enter to leave out what is optional.',
   'say.askRequired': 'this answer is required',
@@ -181,6 +181,8 @@ export const setupEn = {
   'say.joinAfterRestore':
     'If the cluster was restored, start this member once. It meets the restored cluster and stops. Then repeat this command.',
   'say.restoreOnMember': 'To restore the cluster on this machine, leave out --recovery-file.',
+  'say.hasBackupAlready':
+    "{file} is a backup of an earlier cluster with this name, and a new cluster would issue the same numbers again. Bring that cluster back with 'tranca restore', or move its backups away to give it up. Nothing was changed",
   'say.hasDataAlready':
     '{data} has the data of a member: move it away first, or choose another folder with --data',
   'say.noInterface':
@@ -413,7 +415,7 @@ export const setupPtBr: Readonly<Record<keyof typeof setupEn, string>> = {
   'say.dongleNeedsLibrary':
     'há um dongle conectado, mas ele não pode ser lido: instale os pacotes libusb-1.0-0 e libudev1, ou desconecte-o. Nada foi alterado',
   'say.initLacks':
-    '\nSem --start, o cluster não tem monitor, arquivo de recuperação nem\nrenovação automática dos certificados.',
+    '\nSem --start, o cluster não tem monitor, arquivo de recuperação nem\nrenovação automática dos certificados. Quando ele estiver funcionando,\nexecute em cada máquina:\n  tranca node protect',
   'say.askIntro':
     'Esta máquina será o primeiro membro de um cluster novo.\nTecle Enter para pular o que é opcional.',
   'say.askRequired': 'esta resposta é obrigatória',
@@ -446,6 +448,8 @@ export const setupPtBr: Readonly<Record<keyof typeof setupEn, string>> = {
   'say.joinAfterRestore':
     'Se o cluster foi restaurado, inicie este membro uma vez. Ele encontra o cluster restaurado e para. Depois repita este comando.',
   'say.restoreOnMember': 'Para restaurar o cluster nesta máquina, omita --recovery-file.',
+  'say.hasBackupAlready':
+    "{file} é um backup de um cluster anterior com este nome, e um cluster novo emitiria os mesmos números de novo. Recupere aquele cluster com 'tranca restore' ou, para desistir dele, mova os backups para outro lugar. Nada foi alterado",
   'say.hasDataAlready': '{data} tem os dados de um membro: mova-os antes ou escolha outra pasta com --data',
   'say.noInterface':
     '{name} não está na rede do endereço virtual {address}: ninguém alcançaria o endereço enquanto ele liderasse. Coloque todos os membros nessa rede, ou declare com --witness o que só vota. Com várias sub-redes, como em uma nuvem, use --balancer HOST no lugar de --address (docs/pt-BR/balanceador.md), ou informe aos ERPs os endereços de todos os membros',

@@ -37,7 +37,7 @@ const byReason = {
     settings settingDiffers clocks clockAhead clockBehind clockTooFast clockTooSlow certificates
     certificateEnds certificateEnded certificateNotRenewed authorityEnds foreignFiles disks diskInMemory
     diskLow diskFull filesFull syncTimes diskSlow descriptors descriptorsFew descriptorsFull backup backupOld
-    neverBackedUp memberBeforeRestore backupsWithData recoveryFileOutdated noBackups upgradeSame upgradeFrom
+    neverBackedUp memberBeforeRestore backupsWithData recoveryFileOutdated upgradeSame upgradeFrom
     upgradeStopAll upgradeLibraries
     upgradeOutdated upgradeLevel upgradeReversible upgradeOrder stopFine stopNoLeader stopAlone stopNoMajority
     stopDiskHangs stopLastResort disksHang places placeUnknown placeHasMajority placeHasHardlocks

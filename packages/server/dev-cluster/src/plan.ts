@@ -163,6 +163,8 @@ export function writeConfig(
     cluster: plan.cluster,
     id: member.id,
     data: member.name,
+    // Keep the backups inside the data directory, so that deleting the members' directories gives a new cluster.
+    backup: { directory: `${member.name}/backups` },
     members: listed.map(({ id, name, peer, client }) => ({ id, name, peer, client })),
     listen: {
       client: settings.clientListener ?? listenAt(member.client),

@@ -254,10 +254,6 @@ t.test('backups of all members count: the newest one decides', async (t) => {
     )
   t.same(of(100, 90, 2), ['ok backup'])
   t.same(of(100, 90, 49), ['bad backupOld'])
-  const none = { backup: undefined }
-  t.same(summaryOf(ofCluster.checkBackups(cluster({ examination: { 1: none, 2: none, 3: none } }))), [
-    'warn noBackups',
-  ])
 })
 
 const proofs = (...ids: number[]) => ({

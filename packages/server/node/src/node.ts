@@ -1,5 +1,6 @@
 import type { Ledger, Sink } from '@tranca/ledger'
 import type { NodeStorage } from '@tranca/storage'
+import type { Sentence } from '@tranca/tool/sentences'
 import type { Logger } from 'pino'
 import { measureEnvironment } from './admin/environment-metrics.ts'
 import { type Assembly, assemble } from './assembly/assemble.ts'
@@ -70,6 +71,8 @@ export class Node {
     probe: Probe | undefined
     logger: Logger
     storage: NodeStorage
+    backupFolder: string | undefined
+    foundingBan: Sentence | undefined
     vendor: Vendor | undefined
     borrowKey: BorrowKey | undefined
     security: Security
@@ -108,6 +111,8 @@ export class Node {
       probe,
       logger,
       storage,
+      backupFolder: options.backupFolder,
+      foundingBan: options.foundingBan,
       metrics,
       members,
       ledger,

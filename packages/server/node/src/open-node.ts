@@ -12,6 +12,8 @@ import { limits } from './limits.ts'
 import { supersededError } from './members/other-incarnations.ts'
 import { Node } from './node.ts'
 import type { Probe } from './parts/probe.ts'
+import { chooseBackupFolder } from './recovery/backup-folder.ts'
+import { foundingBan } from './recovery/earlier-cluster.ts'
 import { makeSecurity } from './security/security.ts'
 
 export interface NodeOptions {
@@ -67,6 +69,9 @@ export async function openNode(config: Config, options: NodeOptions = {}): Promi
     )
   }
   for (const note of storage.recovered.notes) logger.warn({ note }, 'recovered')
+  const isEmpty = storage.meta.index === 0 && !storage.rejoining
+  const ban = isEmpty ? await foundingBan(config, environment) : undefined
+  if (ban !== undefined) logger.warn(String(ban))
   const parts = {
     config,
     name,
@@ -74,6 +79,8 @@ export async function openNode(config: Config, options: NodeOptions = {}): Promi
     probe: options.probe,
     logger,
     storage,
+    backupFolder: environment.disk && chooseBackupFolder(config),
+    foundingBan: ban,
     vendor,
     borrowKey,
     security,

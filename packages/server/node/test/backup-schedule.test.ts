@@ -83,6 +83,23 @@ await t.test('a backup from before a restore does not count, and a new one comes
   await schedule.stop()
 })
 
+await t.test('the backups of an earlier cluster are never deleted', async (t) => {
+  const [disk, clock] = [new MemoryDisk(), new VirtualClock()]
+  let incarnation = '1-c0ffee'
+  const schedule = scheduleOn(disk, clock, 2, () => incarnation)
+  schedule.start()
+  await pass(clock, 0)
+  for (let day = 0; day < 3; day++) await pass(clock, 24 * hourMs)
+  const earlier = await disk.list('backups')
+  t.equal(earlier.length, 2)
+  incarnation = '1-beef'
+  for (let day = 0; day < 5; day++) await pass(clock, 24 * hourMs)
+  const names = await disk.list('backups')
+  t.same(names.slice(0, 2), earlier)
+  t.equal(names.length, 4, 'the new cluster keeps two of its own')
+  await schedule.stop()
+})
+
 await t.test('after a clock that was ahead, the new backups stay and the old ones go', async (t) => {
   const [disk, clock] = [new MemoryDisk(), new VirtualClock()]
   for (const day of [1, 2]) disk.plant(`backups/erp-n1-2999010${day}T000000Z-i${day}.tranca`, Buffer.from(''))

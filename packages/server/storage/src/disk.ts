@@ -35,6 +35,8 @@ export interface Disk {
   remove(path: string): Promise<void>
   /** Creates a folder and any missing parent folders. */
   makeDirectory(path: string): Promise<void>
+  /** Takes all rights on a folder from everybody but its owner. A disk that has no users omits this method. */
+  makePrivate?(path: string): Promise<void>
   /** Syncs a folder, so that earlier creations, renames and deletions of files in it survive a crash. */
   syncDirectory(path: string): Promise<void>
   /**

@@ -15,7 +15,7 @@
 export type { BackupHead } from './backup/format.ts'
 export { backupBytes } from './backup/produce.ts'
 export type { BackupContents } from './backup/read.ts'
-export { readBackup, readBackupFile } from './backup/read.ts'
+export { readBackup, readBackupFile, readBackupHead } from './backup/read.ts'
 export type { WrittenBackup } from './backup/write.ts'
 export { writeBackup } from './backup/write.ts'
 export type { Disk, DiskFile } from './disk.ts'
@@ -45,6 +45,7 @@ export { restoreDirectory } from './restore-directory.ts'
 export type { OutgoingSnapshot } from './snapshot/send.ts'
 export type { Store, StoreOperation, Stores, StoreView } from './stores.ts'
 export type { Joined, SuperblockState } from './superblock.ts'
+export { readSuperblock } from './superblock.ts'
 export { systemDisk } from './system-disk.ts'
 export type {
   Change,

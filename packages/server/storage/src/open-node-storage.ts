@@ -180,6 +180,10 @@ async function openExisting(
       ...found.problems.map((p) => `superblock, offset ${p.offset}: ${p.text}; repaired`),
     ]
     if (read.torn !== undefined) notes.push(`log: ${read.torn}; it was never acknowledged, so it was removed`)
+    // Go on if the mode cannot be changed. The directory may be a volume that root owns and a group may write to.
+    await disk
+      .makePrivate?.(directory)
+      .catch((error: Error) => notes.push(`other users may be able to read the directory: ${error.message}`))
     const recovered = { fromIndex: ledger.meta.index + 1, toIndex: last, notes }
     return new NodeStorage({ context, log: raftLog, ledger, superblock, isNew, recovered, rows })
   } catch (error) {

@@ -56,6 +56,12 @@ export function systemDisk(root = '.', names: NameRules = platformNames): Disk {
         await guarded(path, () => syncFolder(dirname(folder)))
       }
     },
+    async makePrivate(path) {
+      // Windows has access lists instead of modes, and `tranca service install` sets them.
+      if (process.platform === 'win32') return
+      const { mode } = await fs.promises.stat(at(path))
+      if ((mode & 0o077) !== 0) await fs.promises.chmod(at(path), mode & 0o7700)
+    },
     syncDirectory: (path) => guarded(path, () => syncFolder(at(path))),
     async preallocate(path, size) {
       await guarded(path, () => fillWithZeros(at(path), size))

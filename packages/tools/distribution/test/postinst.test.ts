@@ -18,6 +18,7 @@ function restartedBy(folder: string, states: Readonly<Record<string, string>>, d
     useradd: '',
     usermod: '',
     udevadm: '',
+    tranca: 'echo tranca "$@"; exit 1',
     install: 'echo install "$@"',
     systemctl: [
       'state=inactive',
@@ -33,6 +34,7 @@ function restartedBy(folder: string, states: Readonly<Record<string, string>>, d
   }
   const here = script
     .replaceAll('/run/systemd/system', folder)
+    .replaceAll('/usr/bin/tranca', 'tranca')
     .replaceAll('/etc/tranca', folder)
     .replaceAll('/var/lib/tranca', join(folder, data))
   const env = { PATH: `${folder}:${process.env.PATH}` }
@@ -45,6 +47,15 @@ t.test('an upgrade restarts what runs, also a member that still waits for its ad
   t.equal(restartedBy(t.testdir(), states), 'restart tranca.service\nrestart tranca-gateway.service\n')
   t.equal(restartedBy(t.testdir(), { 'tranca.service': 'failed' }), '')
   t.equal(restartedBy(t.testdir(), { 'tranca-invite.service': 'active' }), 'restart tranca-invite.service\n')
+  t.end()
+})
+
+t.test('an upgrade protects a member before its restart, and goes on after a refusal', { skip }, (t) => {
+  const folder = t.testdir({ 'node.yml': '' })
+  const upgrade = () => restartedBy(folder, { 'tranca.service': 'active' })
+  t.equal(upgrade(), `tranca node protect --config ${folder}/node.yml\nrestart tranca.service\n`)
+  writeFileSync(join(folder, 'node.founded'), '')
+  t.equal(upgrade(), 'restart tranca.service\n')
   t.end()
 })
 

@@ -1,4 +1,4 @@
-import { existsSync, mkdirSync, readdirSync } from 'node:fs'
+import { existsSync, mkdirSync, readdirSync, rmSync } from 'node:fs'
 import { basename, dirname, join, resolve } from 'node:path'
 import { certificateFiles, memberFiles, writePair, writeWhole } from '@tranca/certificates'
 import type { Authority, Scope } from '@tranca/certificates/authority'
@@ -272,6 +272,9 @@ async function write({ io }: Context, folders: Folders, wanted: Wanted): Promise
     writePair(own.node, node)
     writePair(own.admin, { cert: readGiven('certs', admin.cert), key: readGiven('certs', admin.key) })
   }
+  // The file of a former member would keep this one from founding its cluster.
+  const { foundedFileOf } = await import('@tranca/node/internal')
+  rmSync(foundedFileOf(join(target, 'node.yml')), { force: true })
   await writeMember(machine, { addresses, certify, target })
 }
 

@@ -23,6 +23,7 @@ import { checkMachine } from '../checks.ts'
 import { credentialOf, writeClient } from '../client-folders.ts'
 import { secretsSchema, type Template } from '../cluster-settings.ts'
 import { addressOf, type MemberLocation, memberAt, newConfiguration, PORTS } from '../configuration.ts'
+import { mustHaveNoBackup } from '../founded.ts'
 import { tellDevices } from '../hardlocks.ts'
 import { invite, showInvitations } from '../join/invite.ts'
 import { HTTP_PORT, listOf, type StartOptions } from '../options.ts'
@@ -154,7 +155,10 @@ export async function createCluster(
   // A dongle may be missing after a restart.
   const identity = [{ ...machine.config, hardlock: undefined }, vendorKey, scope]
   progress.mustOwn(machine, identity)
-  if (!progress.isWritten) await checkMachine(context, machine, { invites, isFirst: true })
+  if (!progress.isWritten) {
+    await checkMachine(context, machine, { invites, isFirst: true })
+    await mustHaveNoBackup(context, machine.config)
+  }
   const { clients, recoveryFile } = outputsOf(context, options)
   checkWritable('--recovery-file', recoveryFile)
   const before = progress.notes?.outputs ?? []

@@ -4,6 +4,7 @@ import type { Config } from '@tranca/node'
 import type { Context } from '../../context.ts'
 import { usage } from '../../errors.ts'
 import type { Declared } from '../configuration.ts'
+import { forbidFounding } from '../founded.ts'
 import { keepingOwner } from '../keep-owner.ts'
 import { startMember } from '../service.ts'
 import { askEndpoint } from './client.ts'
@@ -43,6 +44,7 @@ export async function rejoin(
     const revoked = await revokedIn(setAside)
     if (revoked.length > 0) out.warn('say.repairRevoked', { names: revoked.join(', ') })
   }
+  await forbidFounding(join(folder, 'node.yml'))
   await startMember(context, folder)
   await declareOwn(context, folder, config, declared)
   out.data({ changed: true, cluster, id, name, peer, client, folder, hardlocks: hardlock.devices }, () =>

@@ -12,6 +12,7 @@ import { flagOf } from '../../given-options.ts'
 import { INSTALLED } from '../../installed.ts'
 import { checkMachine, hasData } from '../checks.ts'
 import { type MemberLocation, memberAt } from '../configuration.ts'
+import { protectMember } from '../founded.ts'
 import { onlyOwn } from '../host-names.ts'
 import { alarmFilesOf } from '../init/alarms.ts'
 import { checkedOptions, outputsOf, planOwnMember, userOf } from '../init/new-cluster.ts'
@@ -134,9 +135,10 @@ async function updateMember(context: Context, { folder }: SetupStore, options: S
     warnOfClients(context, folder, clients, cluster.clients)
     if (await addClients(connected, folder, clients, cluster.clients)) applied.push('client')
   }
+  const protection = await protectMember(join(folder, 'node.yml'))
   return {
     self,
-    isChanged: applied.length > 0,
+    isChanged: applied.length > 0 || protection?.changed === true,
     lacksLicense: cluster?.serial === 0,
     ...(applied.length > 0 && { applied }),
   }

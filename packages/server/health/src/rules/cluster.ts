@@ -198,14 +198,11 @@ export function checkSettings({ best, patients }: Facts): Finding[] {
 }
 
 /** Checks that a recent backup exists. A backup on any one member is enough. */
-export function checkBackups({ best, nowMs, patients }: Facts): Finding[] {
+export function checkBackups({ nowMs, patients }: Facts): Finding[] {
   const known = patients.flatMap(({ status, examination }) =>
     examination?.backup ? [{ name: status.name, ...examination.backup }] : [],
   )
-  // Report missing backups only if all members were examined, because the member that writes the backups may be one
-  // that did not answer.
-  const isWhole = patients.filter(({ examination }) => examination).length >= best.members.length
-  if (known.length === 0) return isWhole ? [warn('noBackups')] : []
+  if (known.length === 0) return []
   const [last] = known.toSorted((one, other) => other.lastMs - one.lastMs)
   const { everyHours, lastMs, name } = last!
   if (lastMs === 0) return [warn('neverBackedUp', { name })]

@@ -29,7 +29,7 @@ export const en = {
     'One path from {from} to {to} does not work: {address} ({reason:said}). Check its cable and switch.',
   addresses: 'The configurations have the same members and addresses as the cluster.',
   configuredAlone:
-    "The configuration of {node} names only itself. If its disk is lost, it may found a new cluster alone and issue the same numbers again. Add {names} to 'members' in the file if they are missing, and then restart {node}. Their addresses are in: tranca member list",
+    "The configuration of {node} names only itself. If its disk is lost, it cannot ask the others for its data. Add {names} to 'members' in the file if they are missing, and then restart {node}. Their addresses are in: tranca member list",
   configuredOther:
     'The configuration of {node} has {written} as {field} of {name}, and the cluster has {is}. Correct the file. For a new host, run there: tranca member move {name:arg} --to HOST',
   configuredStranger:
@@ -107,8 +107,6 @@ export const en = {
     'All backups are on the disks that have the data. Copy them to another place, or set backup.directory.',
   recoveryFileOutdated:
     'The recovery file of {atMs:moment} has other settings than the members ({list}). A restore would use those of the file. If the members are right, run: tranca backup --recovery-file FILE',
-  noBackups:
-    'No member writes backups. Add backup.directory to a configuration, or run tranca backup every day.',
   upgradeSame:
     'The members run {version}, as this program does. To check an upgrade, run this command with the new version.',
   upgradeFrom: 'From version {list} to {version}.',

@@ -28,7 +28,7 @@ export const ptBr: Readonly<Record<keyof typeof en, string>> = {
     'Um caminho de {from} a {to} não funciona: {address} ({reason:said}). Verifique o cabo e o switch.',
   addresses: 'As configurações têm os mesmos membros e endereços que o cluster.',
   configuredAlone:
-    "A configuração de {node} só cita ele mesmo. Se o disco dele se perder, ele pode criar sozinho um cluster novo e emitir os mesmos números de novo. Acrescente {names} a 'members' no arquivo, se faltarem, e depois reinicie {node}. Os endereços estão em: tranca member list",
+    "A configuração de {node} só cita ele mesmo. Se o disco dele se perder, ele não consegue pedir os dados aos outros. Acrescente {names} a 'members' no arquivo, se faltarem, e depois reinicie {node}. Os endereços estão em: tranca member list",
   configuredOther:
     'A configuração de {node} tem {written} como {field} de {name}, e o cluster tem {is}. Corrija o arquivo. Para um novo host, execute lá: tranca member move {name:arg} --to HOST',
   configuredStranger:
@@ -110,8 +110,6 @@ export const ptBr: Readonly<Record<keyof typeof en, string>> = {
     'Todos os backups estão nos mesmos discos que os dados. Copie-os para outro lugar, ou altere backup.directory.',
   recoveryFileOutdated:
     'O arquivo de recuperação de {atMs:moment} tem uma configuração diferente da dos membros ({list}). Uma restauração usaria a do arquivo. Se a dos membros está certa, execute: tranca backup --recovery-file ARQUIVO',
-  noBackups:
-    'Nenhum membro grava backups. Escreva backup.directory em uma configuração ou execute tranca backup todo dia.',
   upgradeSame:
     'Os membros usam a versão {version}, a mesma deste programa. Para verificar uma atualização, execute este comando com a versão nova.',
   upgradeFrom: 'Da versão {list} para a {version}.',

@@ -393,6 +393,11 @@ export const cures = byHeading(
     'Em um cluster novo, inicie todos os membros. Se este membro já tinha dados, pare-o e confira se o disco está montado. Se os dados se perderam, [repare o membro](problemas.md#um-nó-se-recusa-a-iniciar).',
   ],
   [
+    'problem: emptyButFounded, problem: emptyWithBackup, problem: emptyWithOther, problem: emptyBackupsUnread',
+    'If other members have their data, start them, and this member joins them. Otherwise see [A member starts with an empty directory](recovery.md#a-member-starts-with-an-empty-directory).',
+    'Se outros membros têm os dados, inicie-os, e este membro se junta a eles. Caso contrário, veja [Um membro inicia com o diretório vazio](recuperacao.md#um-membro-inicia-com-o-diretório-vazio).',
+  ],
+  [
     'problem: rejoins, problem: remembers, problem: belongsAlready, problem: notFounder',
     'Wait, and do not stop another member meanwhile. This member gets all data from the leader, and then votes.',
     'Espere, e não pare outro membro enquanto isso. Este membro recebe todos os dados do líder e depois passa a votar.',

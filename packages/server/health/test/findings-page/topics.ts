@@ -364,7 +364,6 @@ export const topics: readonly Topic[] = [
     guides: [['recovery.md', 'recuperacao.md']],
     codes: {
       backupOld: 'bad',
-      noBackups: 'warn',
       neverBackedUp: 'warn',
       recoveryFileOutdated: 'warn',
       backupsWithData: 'info',

@@ -46,8 +46,8 @@ export class Machine implements Part {
   }
 
   async examine(): Promise<object> {
-    const { config, environment, ledger, replica } = this.#context
-    const folders = { data: config.data, ...(config.backup && { backup: config.backup.directory }) }
+    const { backupFolder, config, environment, ledger, replica } = this.#context
+    const folders = { data: config.data, ...(backupFolder && { backup: backupFolder }) }
     // Each query of the file system gets a timeout and a fallback value, so that a hung disk does not block the rest of
     // the report.
     const inTime = <T>(asked: Promise<T>, otherwise: T) =>
@@ -67,7 +67,7 @@ export class Machine implements Part {
         inTime(containerJobs(times), undefined),
         inTime(descriptorFacts(), undefined),
         inTime(foreignFiles(config.data), []),
-        config.backup && inTime(isSameDevice(config.data, config.backup.directory), false),
+        backupFolder && inTime(isSameDevice(config.data, backupFolder), false),
         ...Object.entries(folders).map(async ([use, path]) => ({
           use,
           facts: await inTime(diskFacts(path), undefined),

@@ -6,6 +6,7 @@ import { checkSettings, type Parsed, parseYaml, readYaml } from '@tranca/tool/se
 import { canonical } from '@tranca/virtual-address'
 import { NodeError } from '../errors.ts'
 import { say } from '../texts/errors.ts'
+import { foundedFileOf } from './founded-file.ts'
 import { type Config, configSchema } from './schema.ts'
 import { addressPlace, anyAddressFor } from './virtual-address.ts'
 import { windowsTrouble } from './windows-path.ts'
@@ -17,7 +18,9 @@ import { windowsTrouble } from './windows-path.ts'
  * @throws {NodeError} CONFIG_INVALID, INSECURE_LISTENER
  */
 export function loadConfig(file: string): Config {
-  return configOf(() => readYaml(file), file)
+  const config = configOf(() => readYaml(file), file)
+  const foundedFile = foundedFileOf(file)
+  return existsSync(foundedFile) ? { ...config, foundedFile } : config
 }
 
 /**
@@ -62,7 +65,7 @@ function withPathsFrom(directory: string, config: Config): Config {
     }),
   }
   const { backup } = config
-  const saved = backup && { backup: { ...backup, directory: resolve(directory, backup.directory) } }
+  const saved = backup.directory && { backup: { ...backup, directory: resolve(directory, backup.directory) } }
   const hardlock = {
     ...config.hardlock,
     devices: config.hardlock.devices.map((device) => {

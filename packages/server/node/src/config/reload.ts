@@ -2,7 +2,7 @@ import { FileError } from '@tranca/tool/saved-file'
 import type { Config } from './schema.ts'
 
 /** The top-level configuration fields whose changes a running member applies on a reload, without a restart. */
-const live: ReadonlySet<string> = new Set(['access', 'log'])
+const live: ReadonlySet<string> = new Set(['access', 'foundedFile', 'log'])
 
 /** Returns the top-level configuration fields that have changed and take effect only after a restart. */
 export function fieldsForRestart(now: Config, next: Config): string[] {

@@ -460,23 +460,26 @@ export const configSchema = z.strictObject({
       proofSeconds: z.int().min(5).max(300).default(30),
     })
     .default({ devices: [], withoutMinutes: 15, graceSeconds: 10, lookSeconds: 1, proofSeconds: 30 }),
-  /** The settings for the automatic backups that this member writes. If absent, it writes none. */
+  /** The settings for the automatic backups that this member writes. */
   backup: z
     .strictObject({
       /**
        * The directory for the backup files, preferably on another disk than the data. The path is relative to the
-       * configuration file.
+       * configuration file. The default is beside the data directory.
        */
-      directory: path,
+      directory: path.optional(),
       everyHours: z.int().min(1).max(168).default(24),
       /** The number of backup files to keep. Older backups of this member are deleted. */
       keep: z.int().min(1).max(1_000).default(14),
     })
-    .optional(),
+    .default({ everyHours: 24, keep: 14 }),
   log: z
     .strictObject({ level: z.enum(['trace', 'debug', 'info', 'warn', 'error', 'silent']).default('info') })
     .default({ level: 'info' }),
 })
 
-export type Config = z.infer<typeof configSchema>
+export type Config = z.infer<typeof configSchema> & {
+  /** The file beside the configuration that forbids this member to found a cluster, if that file exists. */
+  foundedFile?: string
+}
 export type MemberConfig = z.infer<typeof member>

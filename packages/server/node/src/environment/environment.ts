@@ -23,8 +23,8 @@ export interface Environment {
   readonly openStorage: typeof openNodeStorage
   /** Creates the object that probes, adds and removes the virtual IP address on this machine. */
   readonly openAddressMachine: typeof openAddressMachine
-  /** The file system to which scheduled backups are written. */
-  readonly disk: Disk
+  /** The file system to which scheduled backups are written. If undefined, as in a simulator, none are written. */
+  readonly disk: Disk | undefined
   /** Opens a hardlock (USB or TPM key). A simulator replaces this function to simulate unplugged devices. */
   readonly openHardlock: OpenHardlock
   /**

@@ -171,6 +171,7 @@ export class Membership implements Part {
         remembers: this.#memory.furthest,
       },
       electorates,
+      foundingBan: context.foundingBan,
       clock,
       graceMs: 2 * config.timing.heartbeatMs,
       others: peers,
@@ -221,6 +222,7 @@ export class Membership implements Part {
       doubts: this.histories.doubts,
       founders: this.#founders,
       foundingLevel: levelMin,
+      ...(this.#context.foundingBan && { refusesFounding: true }),
       virtualAddress: config.virtualAddress?.address ?? '',
       wall: {
         nowMs: Math.floor(environment.clock.wallMs()),

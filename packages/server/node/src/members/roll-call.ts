@@ -72,7 +72,7 @@ export interface Lack {
  *
  * An empty node founds a cluster only together with **all** founders, each with an empty directory, or when a founder
  * reports that this very directory took part in the founding. Any other member that it meets proves that a cluster
- * exists already, so the node joins.
+ * exists already, so the node joins. If one founder knows of an earlier cluster, all wait for that cluster.
  *
  * The voters may have changed while the node was away, or since the checkpoint that it fell back to. So the quorum is
  * counted in the newest list of voters that this node or another member has. Evidence that the node has lost data is
@@ -92,17 +92,30 @@ export class RollCall {
   #electorates: readonly Electorate[]
   /** The newest list of voters that is known to have been committed, even if that list does not include this node. */
   #newest: Electorate
+  readonly #ownBan: Sentence | undefined
   readonly #heard = new Map<number, Welcome>()
   /** The latest handshake data from each member, whether it came in a response or in the member's own greeting. */
   readonly #latest = new Map<number, Hello>()
   /** The highest Raft term that any member has reported in a handshake. */
   newestTerm = 0
 
-  constructor(options: { self: number; own: OwnState; electorates: readonly Electorate[] }) {
+  constructor(options: {
+    self: number
+    own: OwnState
+    electorates: readonly Electorate[]
+    foundingBan?: Sentence | undefined
+  }) {
+    this.#ownBan = options.foundingBan
     this.#self = options.self
     this.#own = options.own
     this.#electorates = options.electorates
     this.#newest = options.electorates[0]!
+  }
+
+  /** Why this node founds no cluster: it, or another founder, knows of an earlier one. Undefined if none of them does. */
+  get foundingBan(): Sentence | undefined {
+    const other = this.#voters().find(({ refusesFounding }) => refusesFounding)
+    return this.#ownBan ?? (other && say('emptyWithOther', { name: other.name }))
   }
 
   /** True if all other voters have answered this node's handshake, so that no voter can still bring new evidence. */
@@ -190,6 +203,7 @@ export class RollCall {
       return standing === 'member' ? { kind: 'vouched' } : this.#join(0, say('notFounder'))
     }
     if (standing === 'new') {
+      if (this.foundingBan !== undefined) return { kind: 'wait' }
       const isWhole = own.every((founders) => this.#count(founders, 'new') === founders.voters.length)
       return isWhole ? { kind: 'found', founding: this.#directories() } : { kind: 'wait' }
     }

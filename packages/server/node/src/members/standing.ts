@@ -60,6 +60,8 @@ export class OwnStanding {
     self: number
     own: OwnState
     electorates: readonly Electorate[]
+    /** Why this node must not found a cluster. Undefined if it may. */
+    foundingBan?: Sentence | undefined
     clock: Clock
     /**
      * The time to wait for the remaining members after a quorum has answered the handshake. The wait is extended while
@@ -92,7 +94,7 @@ export class OwnStanding {
     this.#promoted = options.promoted
     this.#raised = options.raised
     this.#reason = say('rejoins')
-    this.#roll = new RollCall({ self: options.self, own, electorates: options.electorates })
+    this.#roll = new RollCall(options)
   }
 
   get standing(): Standing {
@@ -125,7 +127,7 @@ export class OwnStanding {
    */
   get complaint(): Sentence | undefined {
     if (!this.#decided) {
-      return this.#standing === 'new' ? say('empty') : say('unconfirmed')
+      return this.#standing === 'new' ? (this.#roll.foundingBan ?? say('empty')) : say('unconfirmed')
     }
     return this.#standing === 'member' ? undefined : this.#reason
   }

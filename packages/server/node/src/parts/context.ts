@@ -1,5 +1,6 @@
 import type { Ledger } from '@tranca/ledger'
 import type { NodeStorage } from '@tranca/storage'
+import type { Sentence } from '@tranca/tool/sentences'
 import type { Logger } from 'pino'
 import type { Config } from '../config/schema.ts'
 import type { Environment } from '../environment/environment.ts'
@@ -18,6 +19,10 @@ export interface NodeContext {
   readonly probe: Probe | undefined
   readonly logger: Logger
   readonly storage: NodeStorage
+  /** The folder of the scheduled backups. Undefined in a simulator. */
+  readonly backupFolder: string | undefined
+  /** Why this member, which has started with an empty directory, must not found a cluster. Undefined if it may. */
+  readonly foundingBan: Sentence | undefined
   readonly metrics: Metrics
   readonly members: AddressBook
   /**

@@ -125,6 +125,8 @@ export const helloSchema = z.object({
   probeAfterMs: z.int().min(1).optional(),
   /** The maximum size of the old generation of the sender's V8 heap. Absent in a simulation. */
   heapBytes: z.int().min(1).optional(),
+  /** True if the sender is empty, but must not found a cluster. The other founders then found none either. */
+  refusesFounding: z.boolean().optional(),
   /**
    * The list of voters as of the last entry that the sender has applied. Absent if the sender belongs to no cluster
    * yet.

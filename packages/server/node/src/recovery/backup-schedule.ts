@@ -1,4 +1,11 @@
-import { type BackupHead, type Disk, readBackupFile, StorageError, writeBackup } from '@tranca/storage'
+import {
+  type BackupHead,
+  type Disk,
+  readBackupFile,
+  readBackupHead,
+  StorageError,
+  writeBackup,
+} from '@tranca/storage'
 import type { Sentence } from '@tranca/tool/sentences'
 import type { Logger } from 'pino'
 import type { Cancel, Clock } from '../environment/clock.ts'
@@ -19,8 +26,8 @@ const SUFFIX = /^(\d{4})(\d\d)(\d\d)T(\d\d)(\d\d)(\d\d)Z-i\d+\.tranca$/
 const UNFINISHED = '.part'
 
 /**
- * Writes a backup of this member to a directory every few hours, and keeps only the latest backups. Each member with
- * this setting writes its own backups. The administrator chooses the directory, and how many members write backups.
+ * Writes a backup of this member to a directory every few hours, and keeps only the latest backups. Each member
+ * writes its own backups.
  */
 export class BackupSchedule {
   readonly #directory: string
@@ -225,7 +232,7 @@ export class BackupSchedule {
       } finally {
         await backup.close()
       }
-      await this.#prune()
+      await this.#prune(backup.head.incarnation)
       this.#scheduleNext()
     } catch (error) {
       if (this.#isStopped) return this.#logger.info('a backup was given up, because the member stops')
@@ -252,12 +259,14 @@ export class BackupSchedule {
   }
 
   /**
-   * Deletes unfinished backup files, and all but the newest `keep` backups. Errors are only logged, because a file that
-   * cannot be deleted is no reason to write the next backup sooner.
+   * Deletes unfinished backup files, and all but the newest `keep` backups of this incarnation of the cluster. Errors
+   * are only logged, because a file that cannot be deleted is no reason to write the next backup sooner.
    */
-  async #prune(): Promise<void> {
+  async #prune(incarnation: string): Promise<void> {
     try {
-      const names = await this.#listOwnBackups()
+      const names: string[] = []
+      for (const name of await this.#listOwnBackups())
+        if (await this.#mayDelete(name, incarnation)) names.push(name)
       const unfinished = await this.#listOwnBackups(UNFINISHED)
       for (const name of [...unfinished, ...names.slice(0, -this.#keep)]) {
         await this.#disk.remove(`${this.#directory}/${name}`)
@@ -266,6 +275,17 @@ export class BackupSchedule {
     } catch (error) {
       this.#logger.error({ err: error, directory: this.#directory }, 'an old backup could not be removed')
     }
+  }
+
+  /**
+   * Returns true for a backup of this incarnation, and for a file whose header is damaged. A backup of an earlier
+   * cluster may be the only copy of that cluster's data, and an unreadable file may be such a backup.
+   */
+  #mayDelete(name: string, incarnation: string): Promise<boolean> {
+    return readBackupHead(this.#disk, `${this.#directory}/${name}`).then(
+      (head) => head.incarnation === incarnation,
+      (error: unknown) => error instanceof StorageError && error.code === 'BACKUP_DAMAGED',
+    )
   }
 
   /**

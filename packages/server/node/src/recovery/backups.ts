@@ -9,28 +9,28 @@ import { BackupHandler } from './backup-handler.ts'
 import { BackupSchedule } from './backup-schedule.ts'
 
 /**
- * Provides the backups of this member: those that an administrator downloads, and those that the member writes to a
- * directory if a schedule is configured.
+ * Provides the backups of this member: those that an administrator downloads, and those that the member writes to its
+ * backup folder.
  */
 export class Backups implements Part {
-  readonly #everyHours: number | undefined
+  readonly #everyHours: number
   readonly #handler: BackupHandler
   readonly #schedule: BackupSchedule | undefined
   readonly #incarnation: () => string
   #checkedIncarnation: string
 
   constructor(context: NodeContext) {
-    const { config, environment, ledger, logger, metrics, name, replica, storage } = context
+    const { backupFolder, config, environment, ledger, logger, metrics, name, replica, storage } = context
     const { clock, disk } = environment
-    this.#everyHours = config.backup?.everyHours
+    this.#everyHours = config.backup.everyHours
     const open = () => openBackup({ config, name, storage, clock, replica, ledger })
     this.#handler = new BackupHandler({ open, clock, newId: () => randomHex(environment, 8) })
     this.#incarnation = () => ledger().incarnation
     this.#checkedIncarnation = this.#incarnation()
     this.#schedule =
-      config.backup &&
+      disk &&
       new BackupSchedule({
-        config: config.backup,
+        config: { ...config.backup, directory: backupFolder! },
         cluster: config.cluster,
         name,
         open,
@@ -77,9 +77,7 @@ export class Backups implements Part {
   async examine(): Promise<object> {
     await this.#schedule?.check()
     const { lastMs = 0, failures = 0 } = this.#schedule ?? {}
-    return this.#everyHours === undefined
-      ? {}
-      : { backup: { everyHours: this.#everyHours, lastMs, failures } }
+    return this.#schedule === undefined ? {} : { backup: { everyHours: this.#everyHours, lastMs, failures } }
   }
 
   async stop(): Promise<void> {

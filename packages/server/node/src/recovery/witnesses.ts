@@ -1,6 +1,7 @@
 import { readdir, stat } from 'node:fs/promises'
 import { basename, dirname, join } from 'node:path'
 import type { Config } from '../config/schema.ts'
+import { backupFoldersOf } from './backup-folder.ts'
 
 /** Matches the name that a restore or a repair gives to the old data directory when it sets that directory aside. */
 const SET_ASIDE = /(?:^|\.)(?:before-restore|damaged)-\d+$/
@@ -10,11 +11,12 @@ const SET_ASIDE = /(?:^|\.)(?:before-restore|damaged)-\d+$/
  * than the state being restored. These are the newest scheduled backup, and the data directory that was set aside last.
  * Older backups and directories are skipped, because the newest of each kind includes their revocations.
  */
-export async function otherStatePaths({ backup, cluster, data }: Config): Promise<string[]> {
+export async function otherStatePaths(config: Config): Promise<string[]> {
+  const { cluster, data } = config
   const isBackup = (name: string) => name.startsWith(`${cluster}-`) && name.endsWith('.tranca')
   const isBeside = (name: string) => name.startsWith(`${basename(data)}.`) && SET_ASIDE.test(name)
   const found = await Promise.all([
-    backup && newestIn(backup.directory, isBackup),
+    ...backupFoldersOf(config).map((folder) => newestIn(folder, isBackup)),
     newestIn(dirname(data), isBeside),
     // Search inside the data directory too. If that directory is a mount point, the old data is set aside inside it.
     newestIn(data, (name) => SET_ASIDE.test(name)),

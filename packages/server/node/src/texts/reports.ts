@@ -75,6 +75,14 @@ const en = {
   notFounder: 'this node is not among the founders',
   belongsAlready: "member '{name}' belongs to a cluster already",
   empty: 'this node is empty: a new cluster begins when all its founders are connected',
+  emptyButFounded:
+    "this node is empty, and founds no new cluster, because {file} says that its cluster exists. If its disk is not mounted, mount it and restart the node. If all members have lost their data, stop them and run 'tranca restore'",
+  emptyWithBackup:
+    "this node is empty, and founds no new cluster, because {file} is a backup of an earlier one. If its disk is not mounted, mount it and restart the node. If all members have lost their data, stop them and run 'tranca restore'",
+  emptyWithOther:
+    "this node is empty, and founds no new cluster, because '{name}' has a sign of an earlier one. If its disk is not mounted, mount it and restart the node. If all members have lost their data, stop them and run 'tranca restore'",
+  emptyBackupsUnread:
+    'this node is empty, and founds no new cluster, because it cannot look for backups of an earlier one in {directory} ({reason}). Make that folder readable, and restart the node',
   unconfirmed: 'this node has no vote until a quorum of members has confirmed it',
   waits: 'waits for {members}',
   unheard: "'{name}' ({trouble:clauses})",
@@ -188,6 +196,14 @@ const ptBr = {
   notFounder: 'este nó não está entre os fundadores',
   belongsAlready: "o membro '{name}' já pertence a um cluster",
   empty: 'este nó está vazio: um cluster novo começa quando todos os fundadores estiverem conectados',
+  emptyButFounded:
+    "este nó está vazio e não cria um cluster novo, porque {file} indica que o cluster dele existe. Se o disco não está montado, monte-o e reinicie o nó. Se todos os membros perderam os dados, pare-os e execute 'tranca restore'",
+  emptyWithBackup:
+    "este nó está vazio e não cria um cluster novo, porque {file} é um backup de um cluster anterior. Se o disco não está montado, monte-o e reinicie o nó. Se todos os membros perderam os dados, pare-os e execute 'tranca restore'",
+  emptyWithOther:
+    "este nó está vazio e não cria um cluster novo, porque '{name}' tem um indício de um cluster anterior. Se o disco não está montado, monte-o e reinicie o nó. Se todos os membros perderam os dados, pare-os e execute 'tranca restore'",
+  emptyBackupsUnread:
+    'este nó está vazio e não cria um cluster novo, porque não consegue procurar backups de um cluster anterior em {directory} ({reason}). Dê acesso de leitura a essa pasta e reinicie o nó',
   unconfirmed: 'este nó não tem voto até que uma maioria dos membros o confirme',
   waits: 'espera por {members:said}',
   unheard: "'{name}' ({trouble:clauses})",

@@ -56,6 +56,11 @@ export class BackupParser {
     return this.#size
   }
 
+  /** The description of the backup, as soon as its first frame has arrived. */
+  get head(): BackupHead | undefined {
+    return this.#head
+  }
+
   /**
    * Parses and validates the next bytes of the backup.
    * @throws StorageError BACKUP_DAMAGED, UNKNOWN_VERSION

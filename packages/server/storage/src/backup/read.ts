@@ -5,6 +5,7 @@ import type { BackupHead } from './format.ts'
 import { BackupParser, type BackupSink } from './parse.ts'
 
 const pieceSize = 1024 * 1024
+const headPieceSize = 512
 
 export interface BackupContents {
   readonly head: BackupHead
@@ -29,6 +30,20 @@ export async function readBackupFile(disk: Disk, path: string, sink?: BackupSink
     // Add the file's path to the error message, so that a user who gave several sources sees which one is bad.
     throw new StorageError(error.code, `${path}: ${error.message}`, { cause: error })
   }
+}
+
+/**
+ * Reads the description at the beginning of a backup file, without validating the rest.
+ * @throws StorageError BACKUP_DAMAGED, UNKNOWN_VERSION, NOT_FOUND
+ */
+export async function readBackupHead(disk: Disk, path: string): Promise<BackupHead> {
+  const parser = new BackupParser()
+  while (parser.head === undefined) {
+    const piece = await disk.read(path, { position: parser.size, length: headPieceSize })
+    if (piece.length === 0) return parser.end()
+    parser.take(piece)
+  }
+  return parser.head
 }
 
 /**

@@ -45,12 +45,13 @@ export class World {
     return host
   }
 
-  nodeEnvironment(host: Host): Pick<Environment, 'clock' | 'transport' | 'random' | 'fetch'> {
+  nodeEnvironment(host: Host): Pick<Environment, 'clock' | 'transport' | 'random' | 'fetch' | 'disk'> {
     const random = this.random.fork()
     return {
       clock: nodeClock(host, this.schedule, random.fork()),
       transport: nodeTransport(host, this.network),
       random: (n) => random.below(n),
+      disk: undefined,
       fetch: (url, question) => this.outside(host)(url, question),
     }
   }
