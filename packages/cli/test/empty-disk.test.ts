@@ -11,7 +11,10 @@ t.setTimeout(300_000)
 const at = (machines: Machines, machine: number, name: string) => join(machines.folder(machine), name)
 
 function whenHealthy(machines: Machines, machine: number): Promise<unknown> {
-  return until('the member works', async () => (await machines.run(machine, 'health', '--local')).code === 0)
+  return until('all members work', async () => {
+    const { code, stdout } = await machines.run(machine, 'health', '-o', 'json')
+    return code === 0 && JSON.parse(stdout).nodes.every(({ ok }: { ok: boolean }) => ok)
+  })
 }
 
 await t.test('a plain init founds its cluster, and is protected only afterwards', onlyLinux(), async (t) => {
