@@ -116,6 +116,14 @@ await t.test('one file and one secret', onlyLinux(), async (t) => {
     t.strictSame(having(store(1).read('identity')!.key), [join(folder, 'setup.json')])
   })
 
+  await t.test('a run protects a member that lacks node.founded', async (t) => {
+    const fileOf = (n: number) => join(machines.folder(n), 'node.founded')
+    for (const n of [1, 2, 3]) t.ok(existsSync(fileOf(n)))
+    rmSync(fileOf(2))
+    t.match(await apply(2), { changed: true })
+    t.ok(existsSync(fileOf(2)))
+  })
+
   await t.test('a run adds a client once, applies alarms, and revokes nobody', async (t) => {
     const more = ['--client', 'erp1,erp2', '--watcher', `${declaration.watcher}2`]
     const all = [1, 2, 3]

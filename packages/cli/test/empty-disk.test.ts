@@ -54,7 +54,6 @@ await t.test('members whose disks are not mounted wait for a restore', onlyLinux
     )
   await until('doctor names the cure', async () => {
     const { code, stdout } = await machines.run(1, 'doctor')
-    t.comment(stdout)
     return code !== 0 && /node\.founded.*tranca\s+restore/s.test(stdout)
   })
 
