@@ -1,4 +1,5 @@
 import { holdingsOf } from './holding/holdings.ts'
+import { BUNDLE_PARTS, checkOptions, type NamesOf } from './known-options.ts'
 import { Grant } from './licenses/license.ts'
 import { Lock, type LockOptions } from './locks/lock.ts'
 import { exclusiveOf } from './locks/lock-mode.ts'
@@ -97,6 +98,13 @@ function onWire(part: BundlePart): WirePart {
   if (part?.op !== 'lock.acquire') return part
   const { reentrant, ...rest } = part
   return reentrant === true ? rest : { ...rest, call: 'handle' }
+}
+
+/** Throws if a part of a bundle has an unknown field. The validation of the request reports any other mistake. */
+export function checkParts(parts: readonly BundlePart[]): void {
+  const names = BUNDLE_PARTS satisfies { [Op in BundlePart['op']]: NamesOf<Extract<BundlePart, { op: Op }>> }
+  for (const part of Array.isArray(parts) ? (parts as readonly BundlePart[]) : [])
+    if (Object.hasOwn(names, part?.op)) checkOptions<object>('bundle', part, names[part.op])
 }
 
 /**

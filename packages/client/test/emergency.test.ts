@@ -51,6 +51,15 @@ await t.test(
   },
 )
 
+await t.test('a stall of the program does not begin an emergency', async (t) => {
+  const { world, tranca } = lateEmergency(t.testdir({ 'today.json': text }))
+  world.stall(70_000)
+  await world.pass(50_000)
+  t.equal(tranca.isEmergency, false)
+  await world.untilTrue(() => tranca.isEmergency, 11_000)
+  await world.until(tranca.close())
+})
+
 await t.test('the emergency does not begin while other programs may hold locks of the cluster', async (t) => {
   const kit = fakeCluster()
   for (const node of kit.cluster.nodes) node.isUp = false
@@ -85,7 +94,7 @@ await t.test(
     const message = /^(?!.*lead).*limit of 7 sessions/
     await t.rejects(world.until(connect(options), 31_000), { code: 'deadline', message })
 
-    const tranca = new Connector({ ...options, emergency, patienceMs: 30_000 })
+    const tranca = new Connector({ ...options, emergency, patienceMs: 30_000, failFast: false })
     await t.rejects(world.until(tranca.owner('u').license(4_000), 31_000), { code: 'unreachable', message })
     await world.pass(120_000)
     t.equal(tranca.isEmergency, false)

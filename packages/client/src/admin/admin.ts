@@ -9,6 +9,7 @@ import {
   RefusedError,
   TrancaError,
 } from '../errors.ts'
+import { checkOptions, WATCH } from '../known-options.ts'
 import { delayMaxMs } from '../limits.ts'
 import {
   type AnyOperation,
@@ -303,6 +304,7 @@ export class Admin {
    * @throws InvalidRequestError for options that the protocol does not allow
    */
   watch(options: WatchOptions): Watch {
+    checkOptions('watch', options, WATCH)
     if (this.#closed !== undefined) throw this.#closed
     const trouble =
       checkCallOptions('watch.start', options) ?? refusalOfOldMember(this.#search.leader, 'watch.start')

@@ -1,6 +1,6 @@
 import { RefusedError } from '../errors.ts'
+import { CALL, checkOptions, DRAW } from '../known-options.ts'
 import { type Reservation, Sequence, type SequenceTerms } from '../numbers/sequence.ts'
-import { checkOptions } from '../session/call-options.ts'
 import type { Caller, CallOptions } from '../session/caller.ts'
 
 /**
@@ -17,8 +17,11 @@ export interface DrawOptions extends SequenceTerms, CallOptions {}
 
 /** Returns the `Sequence` object to draw a number from. `given` is either that object or the name of the sequence. */
 export function sequenceOf(caller: Caller, given: Sequence | string, options: DrawOptions): Sequence {
-  if (typeof given !== 'string') return given
-  checkOptions('draw', options, '{ company, branch }')
+  if (typeof given !== 'string') {
+    checkOptions<CallOptions>('draw', options, CALL)
+    return given
+  }
+  checkOptions('draw', options, DRAW)
   return new (options.spec === undefined ? DefaultSequence : Sequence)(caller, OWNER, given, options)
 }
 

@@ -1,10 +1,12 @@
 import { AsyncLocalStorage } from 'node:async_hooks'
+import { SHOW_WARNINGS } from './dialects.ts'
 import { isRolledBack, violationOf } from './driver-errors.ts'
+import { wasIncomplete } from './incomplete-rollback.ts'
 import { transactionEnded, transactionFailed, workEndedEarly } from './mistakes.ts'
 import type { DrawnNumber } from './numbers.ts'
 import { closeConnection } from './rollback.ts'
 import type { Foreign } from './shape.ts'
-import type { Query } from './sql.ts'
+import { connectionOf, type Query } from './sql.ts'
 
 // This file tracks a TypeORM transaction from its first draw of a number to its end.
 //
@@ -36,12 +38,12 @@ const turns = new AsyncLocalStorage<object>()
  * Returns the object that tracks the current transaction of a TypeORM `QueryRunner`, and creates it on first use. The
  * runner must be in a transaction.
  */
-export function transactionOf(runner: QueryRunner, warn: Warn): TypeOrmTransaction {
-  if (!followed.has(runner)) followed.set(runner, follow(runner, warn))
+export function transactionOf(runner: QueryRunner, isMysql: boolean, warn: Warn): TypeOrmTransaction {
+  if (!followed.has(runner)) followed.set(runner, follow(runner, isMysql, warn))
   return followed.get(runner)!()
 }
 
-function follow(runner: QueryRunner, warn: Warn): () => TypeOrmTransaction {
+function follow(runner: QueryRunner, isMysql: boolean, warn: Warn): () => TypeOrmTransaction {
   const query = runner.query.bind(runner)
   const startTransaction = runner.startTransaction.bind(runner)
   const release = runner.release.bind(runner)
@@ -62,7 +64,7 @@ function follow(runner: QueryRunner, warn: Warn): () => TypeOrmTransaction {
     await last?.returned
   }
   return () => {
-    last ??= new TypeOrmTransaction(runner, query)
+    last ??= new TypeOrmTransaction(runner, query, isMysql)
     return last
   }
 }
@@ -80,6 +82,8 @@ export class TypeOrmTransaction {
   returned: Promise<unknown> | undefined
   readonly #runner: QueryRunner
   readonly #send: QueryRunner['query']
+  /** True for MariaDB too. */
+  readonly #isMysql: boolean
   readonly #drawn: Drawn[] = []
   /**
    * The draws to verify before the COMMIT. Draws that a rollback to a savepoint has undone are left out, because MySQL
@@ -108,7 +112,8 @@ export class TypeOrmTransaction {
    */
   #queryError: unknown
 
-  constructor(runner: QueryRunner, send: QueryRunner['query']) {
+  constructor(runner: QueryRunner, send: QueryRunner['query'], isMysql: boolean) {
+    this.#isMysql = isMysql
     this.#runner = runner
     this.#send = send
   }
@@ -246,7 +251,9 @@ export class TypeOrmTransaction {
   async #rollBack(send: () => Promise<unknown>): Promise<unknown> {
     this.#status = 'failed'
     try {
-      return await send()
+      const result = await send()
+      await this.#checkRollback()
+      return result
     } catch (error) {
       if (!this.#runner.isReleased) closeConnection(await this.#runner.connect())
       throw error
@@ -254,5 +261,13 @@ export class TypeOrmTransaction {
       const seen = { committed: false, error: this.#queryError ?? this.#failure }
       this.returned ??= Promise.all(this.#drawn.splice(0).map((drawn) => drawn.settle(seen)))
     }
+  }
+
+  /** Keeps the drawn numbers in doubt if the ROLLBACK that has just run was incomplete. Never rejects. */
+  async #checkRollback(): Promise<void> {
+    if (this.#drawn.length === 0 || !this.#isMysql) return
+    if (!(await wasIncomplete(connectionOf(this.#ownQuery), { warnings: SHOW_WARNINGS }))) return
+    // `verify` finds that the transaction of the draw has ended, and so puts the number in doubt.
+    for (const drawn of this.#drawn) await drawn.verify().catch(() => undefined)
   }
 }

@@ -1,4 +1,5 @@
 import { RefusedError } from '../errors.ts'
+import { CALL, checkOptions } from '../known-options.ts'
 import type { Caller, CallOptions } from '../session/caller.ts'
 
 export interface BorrowOptions extends CallOptions {
@@ -48,7 +49,8 @@ export class Borrowed {
    *
    * @throws RefusedError `unknownBorrow` if the unit was already returned, or the borrowing has expired
    */
-  return(options: CallOptions = {}): Promise<void> {
+  async return(options: CallOptions = {}): Promise<void> {
+    checkOptions('license.returnBorrowed', options, CALL)
     return this.#caller.call({ op: 'license.returnBorrowed', borrow: this.borrow }, options, () => undefined)
   }
 }

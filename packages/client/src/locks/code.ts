@@ -4,6 +4,7 @@ import { Held } from '../holding/held.ts'
 import type { Holding } from '../holding/holding.ts'
 import { type Holdings, holdingsOf } from '../holding/holdings.ts'
 import { refusalOfLost } from '../holding/loss.ts'
+import { CALL, checkOptions } from '../known-options.ts'
 import { releaseAtEnd } from '../runtime/disposal.ts'
 import type { Caller, CallOptions } from '../session/caller.ts'
 
@@ -57,7 +58,8 @@ export class Code extends Held {
    *
    * @throws RefusedError `notHolder` if the reservation was lost, SessionLostError
    */
-  release(options: CallOptions = {}): Promise<void> {
+  async release(options: CallOptions = {}): Promise<void> {
+    checkOptions('code.release', options, CALL)
     const { owner, code } = this
     const released = this.#ending.once(async () => {
       const holdings = holdingsOf(this.#caller)

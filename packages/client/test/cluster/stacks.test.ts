@@ -161,6 +161,21 @@ for (const [engine, server] of Object.entries({ postgresql: postgres, mariadb })
       t.strictSame(await settled(), [`${stored},06,07,08`, 3], 'many numbers return together')
       await numbers.transaction(bill)
       t.strictSame(await settled(), [`${stored},06,07,08,10,11,12`, 0], 'and are committed together')
+
+      if (server !== mariadb) return
+      await server.query('CREATE TABLE receipt (number varchar(9)) ENGINE = MyISAM', address.database)
+      await t.rejects(
+        numbers.transaction(async (handle, draw) => {
+          await raw(handle, `INSERT INTO receipt VALUES ('${(await draw(sequence)).text}')`)
+          await fail()
+        }),
+        RangeError,
+      )
+      t.strictSame(
+        (await sequence.inDoubt()).map(({ value, document }) => [value, document]),
+        [['13', 'transactionLost']],
+        'a number whose document outlives the rollback stays in doubt',
+      )
     })
   }
 }

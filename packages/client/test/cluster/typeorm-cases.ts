@@ -50,6 +50,18 @@ export async function testTypeOrm(
   await testEngine(t, 'PostgreSQL', postgres, cluster)
   await testEngine(t, 'MariaDB', mariadb, cluster)
   await testErrors(t, postgres, cluster)
+  await t.test(
+    'TypeORM on MariaDB: a number whose document outlives the rollback stays in doubt',
+    async (t) => {
+      const { transaction, storeAndFail, sequence, address } = await openShop(t, mariadb, cluster)
+      await mariadb.query('ALTER TABLE invoice ENGINE = MyISAM', address.database)
+      await t.rejects(transaction(storeAndFail), RangeError)
+      t.strictSame(
+        (await sequence.inDoubt()).map(({ value, document }) => [value, document]),
+        [['01', 'transactionLost']],
+      )
+    },
+  )
   await t.test('TypeORM on PostgreSQL: the statements of a document', async (t) =>
     countStatements(t, await openLoggingPostgres(), cluster, 5),
   )
