@@ -13,6 +13,7 @@ import {
   type Session,
   withSession,
 } from '@tranca/client'
+import { COMMAND_CLIENT, DEFAULT_NAMESPACE } from '@tranca/client/internal'
 import { silenceProblem } from '@tranca/health/internal'
 import { printable } from '@tranca/tool'
 import { containerFiles } from '@tranca/tool/container'
@@ -36,7 +37,6 @@ export interface CommonOptions extends NetworkFlags {
 }
 
 const DEFAULT_ADDRESSES = ['127.0.0.1:5555', '127.0.0.1:5556', '127.0.0.1:5557']
-const DEFAULT_NAMESPACE = 'production'
 const DEFAULT_TIMEOUT = '10s'
 /** TTL of a session for one call: long enough for a failover, and short enough to end soon if the call is killed. */
 const CALL_TTL_MS = 10_000
@@ -79,7 +79,7 @@ export class Context {
     this.namespace = namespace ?? nonEmpty(env.TRANCA_NAMESPACE) ?? DEFAULT_NAMESPACE
     this.isNamespaceChosen = (namespace ?? nonEmpty(env.TRANCA_NAMESPACE)) !== undefined
     this.timeoutMs = parseDuration(options.timeout ?? nonEmpty(env.TRANCA_TIMEOUT) ?? DEFAULT_TIMEOUT)
-    this.client = `tranca@${hostname()}`
+    this.client = COMMAND_CLIENT + hostname()
     this.owner = nonEmpty(env.USER) ?? nonEmpty(env.USERNAME) ?? 'tranca'
   }
 

@@ -81,6 +81,7 @@ const byErrorCode: Readonly<Record<string, ExitCode>> = {
   NOT_PERMITTED: exitCodes.usage,
   NO_PERMISSION: exitCodes.usage,
   USAGE: exitCodes.usage,
+  NAMESPACE_NOT_NAMED: exitCodes.usage,
   CERT_EXISTS: exitCodes.usage,
   AUTHORITY_EXISTS: exitCodes.usage,
   FILE_EXISTS: exitCodes.usage,

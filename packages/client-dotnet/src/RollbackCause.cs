@@ -76,14 +76,14 @@ namespace Tranca
         }
 
         /// <summary>
-        /// Completes the fields of a rollback. The protocol has no cause <c>numberKey</c>, so only the evidence <c>duplicateKey</c>
-        /// reports it.
+        /// Completes the fields of a rollback. The protocol has no cause <c>numberKey</c>, so the evidence <c>duplicateKey</c>
+        /// tells it apart.
         /// </summary>
         internal JObject AddTo(JObject why)
         {
             var fields = new JObject(why);
             if ((cause == Stored || cause == NumberKey) && why["evidence"] != null) fields["evidence"] = "duplicateKey";
-            if (cause != null && cause != NumberKey) fields["cause"] = cause;
+            if (cause != null) fields["cause"] = cause == NumberKey ? Violated : cause;
             return fields;
         }
 
@@ -103,7 +103,8 @@ namespace Tranca
             var forms = new[] { number.Text, number.Value };
             var unexplained = companions.Count == 0 && forms.Any(IsValueInMessage) ? NumberKey : Violated;
             if (key == "") return unexplained;
-            if (!IsInKey(number.Reservation) && !companions.Any(IsInKey)) return Other;
+            // A key without the number proves nothing: the database may have cut it short, or store the number in another form.
+            if (!IsInKey(number.Reservation) && !companions.Any(IsInKey)) return Violated;
 
             var values = SplitKey();
             var looks = await LookUpAsync(sql, values).ConfigureAwait(false);

@@ -26,7 +26,7 @@ _PLAIN_VALUE = re.compile(r"(?!null$|.*\.{3}$)[\w ./#-]*")
 # `numberStored`: a document has the number, so the cluster sets it aside.
 # `numberKey`: a violated key has the number, and no look explains why. If that happens again, the cluster passes over it.
 # `keyViolated`: a key was violated, perhaps by the number in another form.
-# `other`: the number is not the cause.
+# `other`: no key was violated, or a look has shown that the number is not the cause.
 Cause = Literal["numberStored", "numberKey", "keyViolated", "other"]
 
 
@@ -60,8 +60,9 @@ class Failure:
         unexplained: Cause = "numberKey" if is_named else "keyViolated"
         if not self._key:
             return unexplained
+        # A key without the number proves nothing: the database may have cut it short, or store the number in another form.
         if not any(map(self.suspects, [value, *companions])):
-            return "other"
+            return "keyViolated"
 
         # A prefix or a company may have the separator.
         key, separator = self._key, self._dialect.key_separator

@@ -478,7 +478,7 @@ class Settler:
         elif outcome == "aborted":
             # The protocol has no cause `numberKey`. The evidence `duplicateKey` says that the number has violated a unique key.
             evidence = "duplicateKey" if number._cause in ("numberStored", "numberKey") else number._evidence
-            cause = None if number._cause == "numberKey" else number._cause
+            cause = "keyViolated" if number._cause == "numberKey" else number._cause
             why = {"evidence": evidence if number._is_uncommitted else None, "cause": cause}
             answer = self._session.send("sequence.rollback", {**fields, "database": self.table.database, **why})
         else:

@@ -2,6 +2,12 @@
 
 export { countBetween, prefixOf } from '@tranca/protocol/internal'
 export type { DetachedSession, NodeHealth } from './admin/admin.ts'
+export {
+  COMMAND_CLIENT,
+  DEFAULT_NAMESPACE,
+  namespacesInsteadOfDefault,
+  SCRIPT_CLIENT,
+} from './admin/default-namespace.ts'
 export { collect, pagesOf, type Reader } from './admin/lists.ts'
 export { type Dialect, dialects, sessionSqlOf } from './database/dialects.ts'
 export { errorCodes } from './database/driver-errors.ts'

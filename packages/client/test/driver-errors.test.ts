@@ -54,8 +54,14 @@ t.test('without a look, each key that has the number as a value counts against t
       ['A-0042', 'bolt'],
       ['A-0042', "O'Brien"],
     ],
-    keyViolated: [['42'], ['20270042']],
-    other: [['order'], ['A-0041'], ['A-1423']],
+    keyViolated: [
+      ['42'],
+      ['20270042'],
+      ['order'],
+      ['A-0041'],
+      ['A-1423'],
+      ['a long name', 'another long...'],
+    ],
   }
   for (const [name, errorOf] of Object.entries(errors)) {
     const dialect = dialects.find((one) => one.name === name)!

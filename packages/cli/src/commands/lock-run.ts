@@ -14,6 +14,7 @@ import { complaint, Exit } from '../errors.ts'
 import { exitCodes, SIGNAL_EXIT_BASE } from '../exit-codes.ts'
 import { type LockKeeper, queueKeeper } from '../lock-keeper.ts'
 import { throughOutages } from '../lock-wait.ts'
+import { refuseUnnamedNamespace } from '../numbering/other-namespaces.ts'
 import { ProcessGroup, type Remaining } from '../process-group.ts'
 import { Watchdog } from '../watchdog.ts'
 import { lockLeaf } from './lock-names.ts'
@@ -161,6 +162,7 @@ async function lockRun(
   let held: Held
   try {
     const { signal } = stop
+    await refuseUnnamedNamespace(context, signal)
     const attempt = (waitMs: number) => acquire(context, options, names, { ...times, waitMs, signal })
     const onOutage = () => out.warn('say.lockWaitsOn', { names: names.join(' ') })
     // During the outage, another server may have run a scheduled job.

@@ -7,6 +7,7 @@ import { formatDuration, formatMoment, parseDuration } from '../durations.ts'
 import { CliError, complaint, usage } from '../errors.ts'
 import { refuseGiven } from '../given-options.ts'
 import { printList } from '../lists.ts'
+import { refuseUnnamedNamespace } from '../numbering/other-namespaces.ts'
 import { wholeNumber } from '../numbers.ts'
 import { rowLimit, warnOfCut } from '../pages.ts'
 import { type DetachedSession, forget, type HeldThing, mustRemember, readSessions } from '../state-file.ts'
@@ -206,6 +207,7 @@ async function acquire(context: Context, options: AcquireOptions, names: readonl
   const owner = options.owner ?? context.owner
   const mode = options.shared ? 'shared' : 'exclusive'
   await mustRemember(context.sessionFile, io.now())
+  await refuseUnnamedNamespace(context)
   const opened = await DetachableSession.open(context, ttlMs)
   const left = await opened.leaveWith(context, async () => {
     const locks = names.map((name) => ({ name, mode }) as const)

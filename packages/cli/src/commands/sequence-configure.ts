@@ -5,6 +5,7 @@ import type { Command } from 'commander'
 import { type Kit, leaf } from '../command-kit.ts'
 import type { Context } from '../context.ts'
 import { complaint, usage } from '../errors.ts'
+import { refuseUnnamedNamespace } from '../numbering/other-namespaces.ts'
 import { wholeNumber } from '../numbers.ts'
 import {
   type DefinitionOptions,
@@ -78,6 +79,7 @@ async function configure(context: Context, options: ConfigureOptions, name: stri
   // A wrong option is reported also without a cluster.
   specOf(options, 'gapless')
   warnOfPlaceholder(context, options)
+  if (hasForm || (defines && hasSettings)) await refuseUnnamedNamespace(context)
   await context.withSession(async (session) => {
     const before = defines ? (await findSequence(session, namespace, name))?.spec : undefined
     // A prefix or a time zone alone creates nothing: the name may have a typing error.

@@ -19,6 +19,7 @@ import {
 import { returnHeld } from '../numbering/nothing-lost.ts'
 import { namespacesWithDatabase } from '../numbering/other-namespaces.ts'
 import { wholeNumber } from '../numbers.ts'
+import { counterMeant } from './sequence-counter.ts'
 import { type ScopeOptions, scopeOf, scopeOptions } from './sequence-options.ts'
 import { needReason } from './sequence-set.ts'
 import { valueMeant } from './sequence-value.ts'
@@ -92,6 +93,7 @@ async function accept(context: Context, options: Options, ...[name, first, last]
   const missing = [...found.missing, ...(name === undefined ? [] : (found.emptied?.numbers ?? []))]
   const all = missingOf([{ ...found, missing }], name, options).filter(({ inDoubt }) => !inDoubt)
   const named = name !== undefined && first !== undefined
+  if (name !== undefined) await counterMeant(context, options, name, named ? 'issued' : 'filter')
   const ranges = named ? await within(context, options, all, [name, first, last ?? first]) : all
   if (name !== undefined && ranges.length === 0) {
     await context.ask({ op: 'sequence.get', namespace, name, scope: scopeOf({}) })

@@ -5,6 +5,7 @@ import type { Context } from '../context.ts'
 import { usage } from '../errors.ts'
 import { LONG_WORK } from '../numbering/batches.ts'
 import { confirmMissing, countOf, missingOf, refuseTwoTables } from '../numbering/missing.ts'
+import { counterMeant, counterText } from './sequence-counter.ts'
 import { type ScopeOptions, scopeOf, scopeOptions } from './sequence-options.ts'
 import { needReason } from './sequence-set.ts'
 import { valueMeant } from './sequence-value.ts'
@@ -60,6 +61,7 @@ async function declare(
     if (options.lost !== true) throw usage(context.texts.get('declare.noNumber'))
     return declareKnown(context, options, name, reason)
   }
+  const scope = await counterMeant(context, options, name, 'issued')
   const from = await valueMeant(context, options, name, first)
   const to = last === undefined ? from : await valueMeant(context, options, name, last)
   const op = options.lost === true ? 'sequence.declareLost' : 'sequence.gap'
@@ -69,7 +71,10 @@ async function declare(
       { deadlineMs: timeoutMs },
     ),
   )
-  out.data({ name, from, to, count, reason }, () => out.say('say.declared', { name, from, to, count }))
+  const counter = counterText(context, name, scope)
+  out.data({ name, scope, from, to, count, reason }, () =>
+    out.say('say.declared', { counter, from, to, count }),
+  )
 }
 
 /** Declares the numbers that the checks of the databases have found to be lost. */
@@ -85,6 +90,7 @@ async function declareKnown(
     await admin.request({ op: 'sequence.get', namespace, name, scope: scopeOf({}) })
     return readDatabases(admin, namespace)
   })
+  await counterMeant(context, options, name, 'filter')
   for (const one of databases) {
     const missing = [...one.missing, ...(one.other?.numbers ?? [])]
     if (missingOf([{ ...one, missing }], name, options).length > 0) refuseTwoTables(context, one)
@@ -109,9 +115,7 @@ async function declareKnown(
   }, LONG_WORK)
   out.data({ name, gaps, reason }, () => {
     if (gaps.length === 0) out.say('declare.noneLost', { name, namespace })
-    for (const { scope, from, to, count } of gaps) {
-      const counter = [name, scope.company, scope.branch, scope.period].filter(Boolean).join('/')
-      out.say('say.declared', { name: counter, from, to, count })
-    }
+    for (const { scope, from, to, count } of gaps)
+      out.say('say.declared', { counter: counterText(context, name, scope), from, to, count })
   })
 }

@@ -8,6 +8,7 @@ import type { Context } from '../context.ts'
 import { formatMoment } from '../durations.ts'
 import { printList } from '../lists.ts'
 import { wholeNumber } from '../numbers.ts'
+import { counterMeant, counterText } from './sequence-counter.ts'
 import { type ScopeOptions, scopeOf, scopeOptions } from './sequence-options.ts'
 import { valueMeant } from './sequence-value.ts'
 
@@ -68,6 +69,7 @@ export function addLookup(kit: Kit, sequence: Command): void {
     },
     async (context, options: ScopeOptions, name: string, text: string) => {
       const { out, namespace } = context
+      const scope = await counterMeant(context, options, name, 'issued')
       const value = await valueMeant(context, options, name, text)
       const found = await context.ask({
         op: 'sequence.lookup',
@@ -94,6 +96,7 @@ export function addLookup(kit: Kit, sequence: Command): void {
             ],
           ],
         )
+        out.say('counter.named', { counter: counterText(context, name, scope) })
         if (found.beganAt !== undefined) out.say('sequence.beganAt', { first: found.beganAt })
         if (found.missingIn !== undefined) out.say('lookup.missing', { database: String(found.missingIn) })
       })
@@ -116,8 +119,9 @@ export async function settleById(
   text: string,
 ): Promise<void> {
   const { out, owner, timeoutMs } = context
-  const value = await valueMeant(context, options, name, text)
   const id = wholeNumber('--id', options.id, 1, Number.MAX_SAFE_INTEGER)!
+  const scope = await counterMeant(context, options, name, 'known')
+  const value = await valueMeant(context, options, name, text)
   const { evidence, hash } = options
   const number = { owner, name, scope: scopeOf(options), value, id }
   await context.withSession((session) =>
@@ -130,7 +134,10 @@ export async function settleById(
       { deadlineMs: timeoutMs },
     ),
   )
-  out.data({ name, value, id }, () => {
-    out.say(verb === 'confirm' ? 'say.confirmed' : 'say.rolledBack', { text })
+  out.data({ name, scope, value, id }, () => {
+    out.say(verb === 'confirm' ? 'say.confirmed' : 'say.rolledBack', {
+      text,
+      counter: counterText(context, name, scope),
+    })
   })
 }

@@ -22,6 +22,7 @@ import { complaint, usage } from '../errors.ts'
 import { warnGiven } from '../given-options.ts'
 import { wholeNumber } from '../numbers.ts'
 import { rowLimit, warnOfMore } from '../pages.ts'
+import { counterMeant } from './sequence-counter.ts'
 import { checkDifferences, warnOfOmittedScope } from './sequence-gaps-checks.ts'
 import { type ScopeOptions, scopeOf, scopeOptions } from './sequence-options.ts'
 
@@ -125,6 +126,7 @@ async function gaps(context: Context, options: GapsOptions, name: string): Promi
   const limit =
     wanted !== undefined && options.limit === undefined ? Number.MAX_SAFE_INTEGER : rowLimit(options.limit)
   const given = options.company !== undefined || options.branch !== undefined || options.period !== undefined
+  if (given) await counterMeant(context, options, name, 'known')
   const request = { op: 'sequence.gaps', namespace, name, ...(given && { scope: scopeOf(options) }) } as const
   const read = () =>
     context.withAdmin(async (admin) => {

@@ -7,6 +7,7 @@ import { confirm } from '../confirm.ts'
 import type { Context } from '../context.ts'
 import { BATCH_SIZE, inBatches, LONG_WORK } from '../numbering/batches.ts'
 import { groupBy } from '../numbering/lookalikes.ts'
+import { refuseUnnamedNamespace } from '../numbering/other-namespaces.ts'
 import type { Planned } from '../numbering/plan.ts'
 import { counterKey } from '../numbering/table.ts'
 import { compare, readNumberingFile, setCounters } from '../numbering/transfer.ts'
@@ -56,6 +57,7 @@ async function importNumbers(context: Context, options: ImportOptions, file: str
   const reason = isDry ? '' : needReason(options.reason)
   const width = wholeNumber('--width', options.width, 1, 20) ?? DEFAULT_WIDTH
   const table = readNumberingFile(context, { file, label: file })
+  await refuseUnnamedNamespace(context)
   // No session yet: printing a large table, or waiting for a pager, would keep it from being renewed.
   const plan = await context.withAdmin((admin) => compare(context, admin, table, width))
   if (isDry) {
@@ -72,7 +74,9 @@ async function importNumbers(context: Context, options: ImportOptions, file: str
     await setCounters(context, session, changes, reason)
     await noteUsed(context, session, plan, reason)
   }, LONG_WORK)
-  out.data({ set, lines: plan }, () => out.say('say.imported', { set, left: plan.length - set }))
+  out.data({ set, lines: plan }, () =>
+    out.say('say.imported', { namespace: context.namespace, set, left: plan.length - set }),
+  )
 }
 
 const isChange = ({ difference }: Planned) => difference === 'new' || difference === 'forward'

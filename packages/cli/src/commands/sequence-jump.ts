@@ -1,5 +1,6 @@
 import type { Command } from 'commander'
 import { type Kit, leaf } from '../command-kit.ts'
+import { counterMeant, counterText } from './sequence-counter.ts'
 import { type ScopeOptions, scopeOf, scopeOptions } from './sequence-options.ts'
 import { needReason } from './sequence-set.ts'
 
@@ -24,15 +25,17 @@ export function addJumps(kit: Kit, sequence: Command): void {
     async (context, options: ScopeOptions & { readonly reason?: string }, name: string) => {
       const { out, owner, timeoutMs: deadlineMs } = context
       const reason = needReason(options.reason)
+      const scope = await counterMeant(context, options, name, 'issued')
+      const counter = counterText(context, name, scope)
       const { last } = await context.withSession((session) =>
         session.request(
           { op: 'sequence.undo', owner, name, scope: scopeOf(options), reason },
           { deadlineMs },
         ),
       )
-      out.data({ name, last }, () => {
-        if (last === undefined) out.say('say.undoneNew', { name })
-        else out.say('say.undone', { name, last })
+      out.data({ name, scope, last }, () => {
+        if (last === undefined) out.say('say.undoneNew', { counter })
+        else out.say('say.undone', { counter, last })
       })
     },
   )

@@ -12,6 +12,7 @@ export interface ScopeOptions {
   readonly company?: string
   readonly branch?: string
   readonly period?: string
+  readonly newCounter?: boolean
 }
 
 export interface DefinitionOptions {
@@ -31,6 +32,8 @@ export const scopeOptions: Options = [
   ['--branch <code>', 'option.branch'],
   ['--period <period>', 'option.period'],
 ]
+
+export const newCounterOption: Options[number] = ['--new-counter', 'option.newCounter']
 
 export const definitionOptions: Options = [
   ['--kind <gapless|fast>', 'option.kind'],

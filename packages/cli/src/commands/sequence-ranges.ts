@@ -5,10 +5,12 @@ import type { Context } from '../context.ts'
 import { complaint } from '../errors.ts'
 import { warnGiven } from '../given-options.ts'
 import { rangesOf } from '../site/numbers.ts'
+import { counterMeant, counterText } from './sequence-counter.ts'
 import {
   type DefinitionOptions,
   definitionOf,
   definitionOptions,
+  newCounterOption,
   type ScopeOptions,
   scopeOf,
   scopeOptions,
@@ -52,6 +54,7 @@ export function addRanges(kit: Kit, sequence: Command): void {
         ['--clear', 'option.clearRanges'],
         ['--reason <text>', 'option.reason'],
         ...place,
+        newCounterOption,
         ...definitionOptions,
       ],
       shared: 'namespace',
@@ -84,6 +87,7 @@ export function addRanges(kit: Kit, sequence: Command): void {
     },
     async (context, options: ScopeOptions, name: string) => {
       const { out, namespace } = context
+      const scope = await counterMeant(context, options, name, 'known')
       const { ranges } = await context.ask({
         op: 'sequence.ranges',
         namespace,
@@ -117,6 +121,7 @@ export function addRanges(kit: Kit, sequence: Command): void {
             one.attachment,
           ]),
         )
+        out.say('counter.named', { counter: counterText(context, name, scope) })
       })
     },
   )
@@ -146,8 +151,10 @@ async function authorize(
   // The prefix is that of the range.
   const { numberPrefix: _prefix, ...definition } = options
   const { namespace } = context
-  const counter = { namespace, name, scope: scopeOf(options) }
-  const known = await context.withAdmin((admin) => rangesOf(admin, counter))
+  const scope = await counterMeant(context, options, name, options.clear === true ? 'known' : 'creates')
+  const known = await context.withAdmin((admin) =>
+    rangesOf(admin, { namespace, name, scope: scopeOf(options) }),
+  )
   if (options.clear === true)
     warnGiven(context, options, ['attachment', 'validFrom', 'validUntil'], 'unusedWith', '--clear')
   // The first range says how long the numbers are.
@@ -170,49 +177,23 @@ async function authorize(
   const { site } = options
   const sites =
     site === undefined || options.clear === true ? [] : (await context.ask({ op: 'site.list' })).sites
-  if (site !== undefined && options.clear !== true)
-    await warnOfOtherCounter(context, counter, { from, to, site, reason })
   if (sites.length > 0 && !sites.some((one) => isAt(one, site))) {
     const names = sites.map((one) => one.site).join(', ')
-    out.warn('say.noSuchSite', { ...counter.scope, namespace, name, site: site!, sites: names })
+    out.warn('say.noSuchSite', { ...scopeOf(options), namespace, name, site: site!, sites: names })
   }
-  out.data({ name, ranges, count }, () => {
-    if (ranges.length === 0) return out.say('say.rangesCleared', { name })
-    if (options.clear === true) return out.say('say.rangesStay', { name, count: ranges.length })
-    if (site === undefined) return out.say('say.authorized', { name, ranges: ranges.length, count })
+  const counter = counterText(context, name, scope)
+  out.data({ name, scope, ranges, count }, () => {
+    if (ranges.length === 0) return out.say('say.rangesCleared', { counter })
+    if (options.clear === true) return out.say('say.rangesStay', { counter, count: ranges.length })
+    if (site === undefined) return out.say('say.authorized', { counter, ranges: ranges.length, count })
     const given = { name, from, to, site }
-    out.say('say.rangeCovers', { company: `'${counter.scope.company}'`, branch: `'${counter.scope.branch}'` })
+    out.say('say.rangeCovers', { company: `'${scope.company}'`, branch: `'${scope.branch}'` })
     if (sites.some((one) => isAt(one, site))) {
       return out.say('say.numbersForSite', given)
     }
     const today = new Date(context.io.now()).toISOString().slice(0, 10)
     out.say('say.numbersAtSite', { ...given, today, forever: FOREVER })
   })
-}
-
-/** A range covers one counter. If programs use other counters of the sequence and not this one, they will not use the range. */
-async function warnOfOtherCounter(
-  context: Context,
-  {
-    namespace,
-    name,
-    scope,
-  }: { readonly namespace: string; readonly name: string; readonly scope: ReturnType<typeof scopeOf> },
-  range: {
-    readonly from: string | undefined
-    readonly to: string | undefined
-    readonly site: string
-    readonly reason: string
-  },
-): Promise<void> {
-  const { last } = await context.ask({ op: 'sequence.get', namespace, name, scope })
-  if (last !== undefined) return
-  const { sequences } = await context.ask({ op: 'sequence.list', namespace, prefix: name })
-  const inUse = sequences.filter((one) => one.name === name).map((one) => one.scope)
-  const other = inUse.find(({ company }) => company === scope.company) ?? inUse[0]
-  if (other === undefined) return
-  const { company, branch } = other
-  context.out.warn('say.rangeOfUnusedCounter', { ...range, namespace, name, company, branch })
 }
 
 /** Names of sites have no case. Undefined: this cluster. */

@@ -2,6 +2,7 @@ import { writeFileSync } from 'node:fs'
 import type { Command } from 'commander'
 import { type Kit, leaf } from '../command-kit.ts'
 import { countOf } from '../numbering/missing.ts'
+import { counterMeant, counterText } from './sequence-counter.ts'
 import { type ScopeOptions, scopeOf, scopeOptions } from './sequence-options.ts'
 
 /** `sequence report`: for an auditor, who can have it confirmed with `tranca audit DIRECTORY --report FILE`. */
@@ -24,6 +25,7 @@ export function addReport(kit: Kit, sequence: Command): void {
     },
     async (context, options: ScopeOptions & { readonly out?: string }, name: string) => {
       const { out, owner, timeoutMs: deadlineMs } = context
+      const scope = await counterMeant(context, options, name, 'issued')
       const { report, digest } = await context.withSession((session) =>
         session.request({ op: 'sequence.attest', owner, name, scope: scopeOf(options) }, { deadlineMs }),
       )
@@ -32,6 +34,7 @@ export function addReport(kit: Kit, sequence: Command): void {
       else writeFileSync(options.out, report)
       const { missing } = JSON.parse(report) as { missing?: { count: number }[] }
       if (missing !== undefined) out.warn('report.missing', { count: countOf(missing) })
+      out.say('counter.named', { counter: counterText(context, name, scope) })
       out.say('say.reported', { digest })
     },
   )

@@ -5,11 +5,13 @@ import { DetachableSession } from '../detached.ts'
 import { formatMoment, parseDuration } from '../durations.ts'
 import { CliError, complaint } from '../errors.ts'
 import { type DetachedSession, forget, type HeldThing, mustRemember, readSessions } from '../state-file.ts'
+import { counterMeant, counterText, type Scope } from './sequence-counter.ts'
 import { type ByIdOptions, settleById } from './sequence-doubt.ts'
 import {
   type DefinitionOptions,
   definitionOf,
   definitionOptions,
+  newCounterOption,
   type ScopeOptions,
   scopeOf,
   scopeOptions,
@@ -34,6 +36,7 @@ export function addReservations(kit: Kit, sequence: Command): void {
         ['--ttl <duration>', 'option.ttl', '60s'],
         ['--owner <name>', 'option.owner'],
         ...scopeOptions,
+        newCounterOption,
         ...definitionOptions,
       ],
       shared: 'sessions',
@@ -67,8 +70,9 @@ export function addReservations(kit: Kit, sequence: Command): void {
     },
     async (context, options: ScopeOptions & { readonly document?: string }, name: string, value: string) => {
       const { document } = options
-      const id = await endOrDoubt(context, 'depart', options, name, value)
-      if (id === undefined) return
+      const doubt = await endOrDoubt(context, 'depart', options, name, value)
+      if (doubt === undefined) return
+      const { id, scope } = doubt
       if (document !== undefined) {
         const { owner, timeoutMs: deadlineMs } = context
         const meant = await valueMeant(context, options, name, value)
@@ -77,8 +81,14 @@ export function addReservations(kit: Kit, sequence: Command): void {
           session.request({ op: 'sequence.depart', ...number, document }, { deadlineMs }),
         )
       }
-      context.out.data({ name, value, id }, () => {
-        context.out.say('say.departed', { text: value, name, value, id })
+      context.out.data({ name, scope, value, id }, () => {
+        context.out.say('say.departed', {
+          text: value,
+          counter: counterText(context, name, scope),
+          name,
+          value,
+          id,
+        })
       })
     },
   )
@@ -111,7 +121,7 @@ export function addReservations(kit: Kit, sequence: Command): void {
       async (context, options: ByIdOptions, name: string, value: string) => {
         if (options.hash !== undefined && options.id === undefined)
           throw complaint('onlyWith', { flag: '--hash', other: '--id' })
-        const id = options.id ?? (await endOrDoubt(context, verb, options, name, value))
+        const id = options.id ?? (await endOrDoubt(context, verb, options, name, value))?.id
         if (id !== undefined) await settleById(context, verb, { ...options, id: String(id) }, name, value)
       },
     )
@@ -126,6 +136,7 @@ async function reserve(context: Context, options: ReserveOptions, name: string):
   const definition = definitionOf(options, 'gapless')
   warnOfDefinition(context, options)
   await mustRemember(context.sessionFile, io.now())
+  await counterMeant(context, options, name, 'creates')
   const opened = await DetachableSession.open(context, ttlMs)
   const { session: left, result: reissued } = await opened.leaveWith(context, async () => {
     const got = await opened.request({ op: 'sequence.reserve', owner, name, scope, ...definition }, timeoutMs)
@@ -139,9 +150,10 @@ async function reserve(context: Context, options: ReserveOptions, name: string):
   if (held.kind !== 'reservation') return
   const { value, text, period } = held
   const until = formatMoment(untilMs)
-  out.data({ name, value, text, period, session, owner, untilMs, reissued }, () => {
+  const named = { ...scope, period }
+  out.data({ name, scope: named, value, text, period, session, owner, untilMs, reissued }, () => {
     out.line(text)
-    out.say('say.reserved', { text, session, until, name, value })
+    out.say('say.reserved', { text, counter: counterText(context, name, named), session, until, name, value })
     if (reissued) out.say('say.reissued')
   })
 }
@@ -149,7 +161,7 @@ async function reserve(context: Context, options: ReserveOptions, name: string):
 /**
  * Ends a number that a session of this file has. A number in doubt belongs to no session.
  *
- * @returns the id of a number in doubt, which is left to the caller; undefined if all is done
+ * @returns the id and counter of a number in doubt, which is left to the caller; undefined if all is done
  */
 async function endOrDoubt(
   context: Context,
@@ -157,22 +169,28 @@ async function endOrDoubt(
   options: ScopeOptions & { readonly document?: string },
   name: string,
   value: string,
-): Promise<number | undefined> {
+): Promise<{ readonly id: number; readonly scope: Scope } | undefined> {
   try {
     await end(context, verb, options, name, value)
     return undefined
   } catch (error) {
     if (!(error instanceof CliError && error.code === 'NOTHING_HELD')) throw error
     const { namespace } = context
+    const scope = await counterMeant(context, options, name, 'issued')
     const meant = await valueMeant(context, options, name, value)
     const asked = { op: 'sequence.lookup', namespace, name, scope: scopeOf(options), value: meant } as const
     // A refusal says less than the first error.
     const found = await context.ask(asked).catch(() => undefined)
-    if (found?.state === 'inDoubt' && found.id !== undefined) return found.id
+    if (found?.state === 'inDoubt' && found.id !== undefined) return { id: found.id, scope }
     if (found === undefined || found.state === 'reserved') throw error
     // Also if the state is the one that was wanted: somebody else may have got the number in between, and used it.
     const state = context.out.word(`number.${found.state}`)
-    throw new CliError('numberEnded', `${name} ${meant} is ${found.state}`, { name, value: meant, state })
+    throw new CliError('numberEnded', `${name} ${meant} is ${found.state}`, {
+      name,
+      scope,
+      value: meant,
+      state,
+    })
   }
 }
 
@@ -186,11 +204,11 @@ async function end(
   const { io, out, timeoutMs, sessionFile, namespace } = context
   const left = find(readSessions(sessionFile))
   const { company, branch, period, value: exact, text } = left.held
+  const scope = { company, branch, period }
   let id: number | undefined
   try {
     const opened = await DetachableSession.reopen(context, left)
     try {
-      const scope = { company, branch, period }
       const number = { owner: left.owner, name, scope, value: exact }
       if (verb === 'depart') {
         const { document = '' } = options
@@ -206,10 +224,19 @@ async function end(
     throw new CliError('reservationLost', error.message, { name, value })
   }
   await forget(sessionFile, io.now(), left)
-  const ended = { name, value: exact, text, period, session: left.session, ...(id !== undefined && { id }) }
+  const counter = counterText(context, name, scope)
+  const ended = {
+    name,
+    scope,
+    value: exact,
+    text,
+    period,
+    session: left.session,
+    ...(id !== undefined && { id }),
+  }
   out.data(ended, () => {
-    if (id !== undefined) out.say('say.departed', { text, name, value: exact, id })
-    else out.say(verb === 'confirm' ? 'say.confirmed' : 'say.rolledBack', { text })
+    if (id !== undefined) out.say('say.departed', { ...scope, text, counter, name, value: exact, id })
+    else out.say(verb === 'confirm' ? 'say.confirmed' : 'say.rolledBack', { text, counter })
   })
 
   function find(sessions: readonly DetachedSession[]): Reserved {

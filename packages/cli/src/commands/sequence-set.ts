@@ -15,6 +15,7 @@ import {
   readNumberingFile,
   setCounters,
 } from '../numbering/transfer.ts'
+import { counterMeant, counterText } from './sequence-counter.ts'
 import { releaseHeld } from './sequence-held.ts'
 import {
   DEFAULT_WIDTH,
@@ -123,6 +124,7 @@ async function setOne(
   const { out, owner, timeoutMs } = context
   const { spec } = definitionOf(options, 'gapless')
   warnOfDefinition(context, options)
+  const scope = await counterMeant(context, options, name, 'creates')
   const value = await valueMeant(context, options, name, text)
   const result = await context.withSession((session) =>
     session.request(
@@ -130,7 +132,8 @@ async function setOne(
       { deadlineMs: timeoutMs },
     ),
   )
-  out.data({ name, value: result.value }, () => out.say('say.set', { name, value: result.value }))
+  const counter = counterText(context, name, scope)
+  out.data({ name, scope, value: result.value }, () => out.say('say.set', { counter, value: result.value }))
 }
 
 /** In the order of the file. It stops at the first refusal and names the line. */

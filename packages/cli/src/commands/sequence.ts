@@ -11,6 +11,7 @@ import { wholeNumber } from '../numbers.ts'
 import { rowLimit, warnOfCut, warnOfMore } from '../pages.ts'
 import { addConfigure } from './sequence-configure.ts'
 import { addCopy } from './sequence-copy.ts'
+import { counterMeant, counterText } from './sequence-counter.ts'
 import { addDatabases } from './sequence-databases.ts'
 import { addDeclare } from './sequence-declare.ts'
 import { addLookup, listInDoubt } from './sequence-doubt.ts'
@@ -22,6 +23,7 @@ import {
   type DefinitionOptions,
   definitionOf,
   definitionOptions,
+  newCounterOption,
   type ScopeOptions,
   scopeOf,
   scopeOptions,
@@ -86,7 +88,12 @@ export function addSequence(kit: Kit, program: Command): void {
       name: 'next',
       help: 'help.sequence.next',
       args: [['<name>', 'argument.sequence']],
-      options: [['--count <count>', 'option.count', '1'], ...scopeOptions, ...definitionOptions],
+      options: [
+        ['--count <count>', 'option.count', '1'],
+        ...scopeOptions,
+        newCounterOption,
+        ...definitionOptions,
+      ],
       shared: 'namespace',
       examples: [
         'tranca sequence next tickets --kind fast --width 9',
@@ -118,12 +125,13 @@ export function addSequence(kit: Kit, program: Command): void {
         ['--accept', 'option.accept'],
         ['--yes', 'option.yes'],
         ...scopeOptions,
+        newCounterOption,
         ...definitionOptions,
       ],
       shared: 'namespace',
       examples: [
-        "tranca sequence set invoices 000001200 --reason 'largest number in the old system'",
-        "tranca sequence set nf 000000100 --company 01 --branch 0101 --reason 'numbers taken over'",
+        "tranca sequence set nf 000001200 --company 01 --branch 0101 --reason 'largest number in the old system'",
+        "tranca sequence set nf 000000100 --company 01 --branch 0102 --new-counter --reason 'numbers taken over'",
         "tranca sequence set --tables north.txt south.txt --reason 'restored from the backup'",
         "tranca sequence set --file numbers.csv --accept --reason 'compared with the ERP'",
         "tranca sequence set codes 00A --kind gapless --digits soma1 --width 3 --reason 'start after import'",
@@ -223,6 +231,7 @@ async function list(context: Context, options: ListOptions): Promise<void> {
 
 async function get(context: Context, options: ScopeOptions, name: string): Promise<void> {
   const { out, namespace } = context
+  await counterMeant(context, options, name, 'known')
   const found = await context.ask({ op: 'sequence.get', namespace, name, scope: scopeOf(options) })
   out.data(found, () => {
     const { scope, spec, last, next: coming, free, reserved, gaps: count, heldFrom } = found
@@ -267,6 +276,7 @@ async function next(context: Context, options: NextOptions, name: string): Promi
   const count = wholeNumber('--count', options.count, 1, 10_000) ?? 1
   const definition = definitionOf(options, 'fast')
   warnOfDefinition(context, options)
+  const meant = await counterMeant(context, options, name, 'creates')
   const result = await context.withSession((session) =>
     session.request(
       {
@@ -281,7 +291,13 @@ async function next(context: Context, options: NextOptions, name: string): Promi
     ),
   )
   const { prefix, first, last, period } = result
-  out.data({ name, first: prefix + first, last: prefix + last, count: result.count, period, prefix }, () => {
-    out.line(result.count === 1 ? prefix + first : `${prefix}${first} ${prefix}${last}`)
-  })
+  const scope = { ...meant, period }
+  out.data(
+    { name, scope, first: prefix + first, last: prefix + last, count: result.count, period, prefix },
+    () => {
+      out.line(result.count === 1 ? prefix + first : `${prefix}${first} ${prefix}${last}`)
+      // A scheduled script would get mail for each line on stderr.
+      if (out.isForPerson) out.say('counter.named', { counter: counterText(context, name, scope) })
+    },
+  )
 }

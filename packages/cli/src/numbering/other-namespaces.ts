@@ -1,5 +1,5 @@
 import { RefusedError, TrancaError } from '@tranca/client'
-import type { Reader } from '@tranca/client/internal'
+import { namespacesInsteadOfDefault, type Reader } from '@tranca/client/internal'
 import { findSequence, listNamespaces } from '@tranca/settlement'
 import { printable } from '@tranca/tool'
 import type { Context } from '../context.ts'
@@ -22,6 +22,17 @@ export async function withOtherNamespaces(context: Context, error: unknown): Pro
   if (elsewhere.length === 0) return error
   const detail = { name, here: context.namespace, elsewhere: elsewhere.join(', '), namespace: elsewhere[0] }
   return new CliError(error.code, error.message, detail)
+}
+
+/** For a command that locks or counts: it must not begin the default namespace while the ERP works in another. */
+export async function refuseUnnamedNamespace(context: Context, signal?: AbortSignal): Promise<void> {
+  if (context.isNamespaceChosen) return
+  const elsewhere = await context.withAdmin((admin) =>
+    namespacesInsteadOfDefault({ request: (request) => admin.request(request, { signal }) }),
+  )
+  if (elsewhere.length === 0) return
+  const detail = { here: context.namespace, elsewhere: elsewhere.join(', '), namespace: elsewhere[0] }
+  throw new CliError('NAMESPACE_NOT_NAMED', `name the namespace: ${detail.elsewhere}`, detail)
 }
 
 /** The other namespaces that have this database, or any. */

@@ -2,6 +2,7 @@ import { sharedTexts } from '@tranca/messages'
 import { activationEn } from './activation.ts'
 import { certificatesEn } from './certificates.ts'
 import { containerEn } from './container.ts'
+import { countersEn } from './counters.ts'
 import { databasesEn } from './databases.ts'
 import { declarationsEn } from './declarations.ts'
 import { declaredSetupEn } from './declared-setup.ts'
@@ -31,6 +32,7 @@ export const en = {
   ...declarationsEn,
   ...databasesEn,
   ...reconcileEn,
+  ...countersEn,
   ...removalEn,
   ...numberTablesEn,
   ...setupEn,
@@ -791,21 +793,19 @@ export const en = {
     'Acquired: {names}. Token {token}, session {session}, yours until {until}. Release it with: tranca lock release {names:arg}{namespace:options}',
   'say.downgraded': 'Shared from now on: {names}. It is still yours until {until}.',
   'say.taken': "Taken away: '{name}' (holders: {ended}).",
-  'say.undone': "'{name}' is back at {last}. The history of the cluster keeps the jump.",
-  'say.undoneNew': "'{name}' begins again, as if it had never been used.",
+  'say.undone': '{counter} is back at {last}. The history of the cluster keeps the jump.',
+  'say.undoneNew': '{counter} begins again, as if it had never been used.',
   'say.configured': "'{name}' is configured.",
   'say.authorized':
-    "'{name}' has authorized ranges: {ranges}. Numbers left: {count}. When a range ends, Tranca continues with the next one.",
+    '{counter} has authorized ranges: {ranges}. Numbers left: {count}. When a range ends, Tranca continues with the next one.',
   'say.numbersAtSite':
-    "The numbers {from} to {to} of '{name}' belong to {site}. This cluster does not issue them. Now run there:\n  tranca sequence authorize {name:arg} {from:arg} {to:arg}{company:options}{branch:options}{namespace:options} --valid-from {today:arg} --valid-until {forever:arg} --reason {site:arg}",
+    "The numbers {from} to {to} of '{name}' belong to {site}. This cluster does not issue them. Now run there:\n  tranca sequence authorize {name:arg} {from:arg} {to:arg}{company:options}{branch:options}{namespace:options} --new-counter --valid-from {today:arg} --valid-until {forever:arg} --reason {site:arg}",
   'say.numbersForSite':
     "The numbers {from} to {to} of '{name}' belong to {site}. This cluster does not issue them. {site} fetches them within a minute. Let its ERP wait until this command at the site shows them: tranca sequence ranges {name:arg}{company:options}{branch:options}{namespace:options}",
   'say.rangeCovers': 'The range covers only draws with company {company} and branch {branch}.',
-  'say.rangeOfUnusedCounter':
-    "Warning: no program here has drawn '{name}' with this company and branch. They use company '{company}' and branch '{branch}', which this range does not cover. If the site uses them too, run:\n  tranca sequence authorize {name:arg} {from:arg} {to:arg} --site {site:arg}{company:options}{branch:options}{namespace:options} --reason {reason:arg}",
   'say.rangesStay':
-    "Removed. '{name}' still has ranges: {count}. To remove those of another site: --clear --site NAME.",
-  'say.rangesCleared': "'{name}' has no authorized ranges any more: every number may be issued.",
+    'Removed. {counter} still has ranges: {count}. To remove those of another site: --clear --site NAME.',
+  'say.rangesCleared': '{counter} has no authorized ranges any more: every number may be issued.',
   'say.filed': "Gap records of '{name}' that are now {state}: {count}.",
   'say.lostNotExported':
     "Left out: {count} records of numbers that a restore lost. They may be in use. To find out, run 'tranca sequence reconcile --settle' with all documents since the backup. Only if no invoice has them, add --lost.",
@@ -819,19 +819,19 @@ export const en = {
   'say.reported': 'Digest {digest}. Any member confirms it: tranca audit DIRECTORY --report FILE',
   'say.importQuestion': 'Set {count} sequences to these numbers?',
   'say.importDry': 'Nothing was changed. {count} sequences would be set.',
-  'say.imported': 'Set: {set}. Left as they are: {left}.',
+  'say.imported': 'Set: {set}. Left as they are: {left}. Namespace: {namespace}.',
   'say.sessionEnded':
     'Session {session} has ended. Everything that it held is free, except numbers that wait for their database.',
   'say.released': 'Released: {names}.',
   'say.reserved':
-    'Reserved: {text}. Session {session}, yours until {until}. Then: tranca sequence confirm {name:arg} {value:arg}{scope:options}',
+    'Reserved: {text} of {counter}. Session {session}, yours until {until}. Then: tranca sequence confirm {name:arg} {value:arg}{scope:options}',
   'say.departed':
-    'The number {text} is in doubt until you report the result: tranca sequence confirm {name:arg} {value:arg} --id {id:arg}{scope:options}',
-  'say.confirmed': 'Confirmed: {text}.',
-  'say.rolledBack': 'Rolled back: {text}.',
+    'The number {text} of {counter} is in doubt until you report the result: tranca sequence confirm {name:arg} {value:arg} --id {id:arg}{scope:options}',
+  'say.confirmed': 'Confirmed: {text} of {counter}.',
+  'say.rolledBack': 'Rolled back: {text} of {counter}.',
   'say.reissued': 'This number was returned earlier and is now issued again.',
-  'say.set': "The next number of '{name}' comes after {value}.",
-  'say.declared': 'Recorded as a gap of {name}: {from} to {to} ({count}).',
+  'say.set': 'The next number of {counter} comes after {value}.',
+  'say.declared': 'Recorded as a gap of {counter}: {from} to {to} ({count}).',
   'say.promoted': '{node} is the leader now.',
   'say.drained': '{node} is drained: it replicates and votes, and leads only if no other member can.',
   'say.drainedFor':

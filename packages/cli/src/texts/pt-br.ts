@@ -2,6 +2,7 @@ import { sharedTexts } from '@tranca/messages'
 import { activationPtBr } from './activation.ts'
 import { certificatesPtBr } from './certificates.ts'
 import { containerPtBr } from './container.ts'
+import { countersPtBr } from './counters.ts'
 import { databasesPtBr } from './databases.ts'
 import { declarationsPtBr } from './declarations.ts'
 import { declaredSetupPtBr } from './declared-setup.ts'
@@ -32,6 +33,7 @@ export const ptBr: Readonly<Record<TextKey, string>> = {
   ...declarationsPtBr,
   ...databasesPtBr,
   ...reconcilePtBr,
+  ...countersPtBr,
   ...removalPtBr,
   ...numberTablesPtBr,
   ...setupPtBr,
@@ -805,21 +807,19 @@ export const ptBr: Readonly<Record<TextKey, string>> = {
     'Trava obtida: {names}. Token {token}, sessão {session}, sua até {until}. Libere com: tranca lock release {names:arg}{namespace:options}',
   'say.downgraded': 'Trava agora compartilhada: {names}. Ela continua sua até {until}.',
   'say.taken': "Retomado: '{name}' (donos: {ended}).",
-  'say.undone': "'{name}' voltou para {last}. O histórico do cluster guarda o salto.",
-  'say.undoneNew': "'{name}' recomeça, como se nunca tivesse sido usada.",
+  'say.undone': '{counter} voltou para {last}. O histórico do cluster guarda o salto.',
+  'say.undoneNew': '{counter} recomeça, como se nunca tivesse sido usada.',
   'say.configured': "'{name}' está configurada.",
   'say.authorized':
-    "'{name}' tem faixas autorizadas: {ranges}. Números que restam: {count}. Quando uma faixa acaba, a próxima é assumida automaticamente.",
+    '{counter} tem faixas autorizadas: {ranges}. Números que restam: {count}. Quando uma faixa acaba, a próxima é assumida automaticamente.',
   'say.numbersAtSite':
-    "Os números {from} a {to} de '{name}' são de {site}. Este cluster não os emite. Agora execute lá:\n  tranca sequence authorize {name:arg} {from:arg} {to:arg}{company:options}{branch:options}{namespace:options} --valid-from {today:arg} --valid-until {forever:arg} --reason {site:arg}",
+    "Os números {from} a {to} de '{name}' são de {site}. Este cluster não os emite. Agora execute lá:\n  tranca sequence authorize {name:arg} {from:arg} {to:arg}{company:options}{branch:options}{namespace:options} --new-counter --valid-from {today:arg} --valid-until {forever:arg} --reason {site:arg}",
   'say.numbersForSite':
     "Os números {from} a {to} de '{name}' são de {site}. Este cluster não os emite. {site} os busca em até um minuto. O ERP de lá deve esperar até que este comando, na filial, os mostre: tranca sequence ranges {name:arg}{company:options}{branch:options}{namespace:options}",
   'say.rangeCovers': 'A faixa vale só para pedidos com a empresa {company} e a filial {branch}.',
-  'say.rangeOfUnusedCounter':
-    "Atenção: nenhum programa daqui pediu números de '{name}' com essa empresa e essa filial. Eles usam a empresa '{company}' e a filial '{branch}', que esta faixa não cobre. Se o outro local também as usa, execute:\n  tranca sequence authorize {name:arg} {from:arg} {to:arg} --site {site:arg}{company:options}{branch:options}{namespace:options} --reason {reason:arg}",
   'say.rangesStay':
-    "Removidas. '{name}' ainda tem faixas: {count}. Para remover as de outra filial: --clear --site NOME.",
-  'say.rangesCleared': "'{name}' não tem mais faixas autorizadas: qualquer número pode ser emitido.",
+    'Removidas. {counter} ainda tem faixas: {count}. Para remover as de outra filial: --clear --site NOME.',
+  'say.rangesCleared': '{counter} não tem mais faixas autorizadas: qualquer número pode ser emitido.',
   'say.filed': "Lacunas de '{name}' com a situação '{state}': {count}.",
   'say.lostNotExported':
     "Fora da exportação: {count} registros de números perdidos em uma restauração. Eles podem estar em uso. Para descobrir, execute 'tranca sequence reconcile --settle' com todos os documentos desde o backup. Só acrescente --lost se nenhuma nota os tiver.",
@@ -834,19 +834,19 @@ export const ptBr: Readonly<Record<TextKey, string>> = {
   'say.reported': 'Digest {digest}. Qualquer membro o confirma: tranca audit DIRETÓRIO --report ARQUIVO',
   'say.importQuestion': 'Definir {count} sequências com estes números?',
   'say.importDry': 'Nada foi alterado. {count} sequências seriam definidas.',
-  'say.imported': 'Definidas: {set}. Mantidas como estão: {left}.',
+  'say.imported': 'Definidas: {set}. Mantidas como estão: {left}. Namespace: {namespace}.',
   'say.sessionEnded':
     'A sessão {session} foi encerrada. Tudo o que ela tinha está livre, exceto os números que esperam pelo banco de dados.',
   'say.released': 'Trava liberada: {names}.',
   'say.reserved':
-    'Reservado: {text}. Sessão {session}, seu até {until}. Depois: tranca sequence confirm {name:arg} {value:arg}{scope:options}',
+    'Reservado: {text} de {counter}. Sessão {session}, seu até {until}. Depois: tranca sequence confirm {name:arg} {value:arg}{scope:options}',
   'say.departed':
-    'O número {text} está em dúvida até você informar o resultado: tranca sequence confirm {name:arg} {value:arg} --id {id:arg}{scope:options}',
-  'say.confirmed': 'Confirmado: {text}.',
-  'say.rolledBack': 'Devolvido: {text}.',
+    'O número {text} de {counter} está em dúvida até você informar o resultado: tranca sequence confirm {name:arg} {value:arg} --id {id:arg}{scope:options}',
+  'say.confirmed': 'Confirmado: {text} de {counter}.',
+  'say.rolledBack': 'Devolvido: {text} de {counter}.',
   'say.reissued': 'Este número tinha sido devolvido e agora foi emitido de novo.',
-  'say.set': "O próximo número de '{name}' vem depois de {value}.",
-  'say.declared': 'Registrado como lacuna de {name}: {from} a {to} ({count}).',
+  'say.set': 'O próximo número de {counter} vem depois de {value}.',
+  'say.declared': 'Registrado como lacuna de {counter}: {from} a {to} ({count}).',
   'say.promoted': '{node} agora é o líder.',
   'say.drained': '{node} está drenado: replica e vota, e só lidera se nenhum outro membro puder.',
   'say.drainedFor':

@@ -13,7 +13,7 @@ import { type Connection, rawRowsOf, select } from './sql.ts'
  * - `numberKey`: a violated unique key contains the number, but no query has explained why. If that happens again, the
  *   cluster skips the number.
  * - `keyViolated`: a unique key was violated, perhaps by the number in another format.
- * - `other`: the number is not the cause.
+ * - `other`: no unique key was violated, or a query has shown that the number is not the cause.
  */
 export type RollbackCause = 'numberStored' | 'numberKey' | 'keyViolated' | 'other'
 
@@ -71,7 +71,8 @@ export async function causeOf(
   const isNamed = companions.length === 0 && [text, value].some((one) => isValueIn(message, one))
   const unexplained = isNamed ? 'numberKey' : 'keyViolated'
   if (!key) return unexplained
-  if (![number, ...companions].some((one) => isInKey(one, key))) return 'other'
+  // A key without the number proves nothing: the database may have cut it short, or store the number in another format.
+  if (![number, ...companions].some((one) => isInKey(one, key))) return 'keyViolated'
 
   const values = split(key, dialect.keySeparator, [text, sequence.scope.company, sequence.scope.branch])
   const looks = await lookUp(connection, dialect, message, key, values).catch((): KeyLookup[] => [])

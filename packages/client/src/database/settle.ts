@@ -132,7 +132,7 @@ function fieldsOf(cause: RollbackCause | undefined, result: Result): Parameters<
   const isOfNumber = cause === 'numberStored' || cause === 'numberKey'
   return {
     ...(isOfNumber && result === 'notCommitted' && { evidence: 'duplicateKey' }),
-    ...(cause !== undefined && cause !== 'numberKey' && { cause }),
+    ...(cause !== undefined && { cause: cause === 'numberKey' ? 'keyViolated' : cause }),
   }
 }
 

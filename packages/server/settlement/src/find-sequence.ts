@@ -1,4 +1,4 @@
-import type { ResultOf } from '@tranca/client'
+import type { RequestOf, ResultOf } from '@tranca/client'
 import type { Reader } from '@tranca/client/internal'
 
 /**
@@ -9,9 +9,10 @@ export async function findSequence(
   reader: Reader,
   namespace: string,
   name: string,
+  scope: RequestOf<'sequence.get'>['scope'] = { company: '', branch: '' },
 ): Promise<ResultOf<'sequence.get'> | undefined> {
   try {
-    return await reader.request({ op: 'sequence.get', namespace, name, scope: { company: '', branch: '' } })
+    return await reader.request({ op: 'sequence.get', namespace, name, scope })
   } catch (error) {
     const { code } = error as { code?: string }
     if (code === 'unknownSequence' || code === 'sequenceRemoved') return undefined

@@ -1,5 +1,10 @@
 import { AbortedError, type CallOptions, RefusedError, type RequestOf, TrancaError } from '@tranca/client'
-import { needing } from '@tranca/client/internal'
+import {
+  DEFAULT_NAMESPACE,
+  namespacesInsteadOfDefault,
+  needing,
+  SCRIPT_CLIENT,
+} from '@tranca/client/internal'
 import { badField, type Exchange, HttpError } from '@tranca/http'
 import { expect } from '@tranca/messages'
 import { type Cause, type FieldNode, ledgerCauses, type OperationName, operations } from '@tranca/protocol'
@@ -32,7 +37,6 @@ type Command = RequestOf<'lock.acquire'>
 
 /** The default owner of a command that has no `Tranca-Owner` header. */
 export const OWNER = 'main'
-const NAMESPACE = 'production'
 /**
  * The lifetime of a session that is opened for a single command without a lease, such as an administrator's command.
  */
@@ -258,6 +262,9 @@ function withReservation({ name, scope }: Values, result: Values): Values {
   return withText(Array.isArray(result.more) ? { ...result, more: result.more.map(withText) } : result)
 }
 
+/** Matches the commands on names that each namespace has for itself. License units belong to the whole cluster. */
+const USES_NAMES = /^(?:lock|code|semaphore|sequence)\.|^bundle$/
+
 const holdsNothing: ReadonlySet<OperationName> = new Set(['license.metric', 'seat.acquire', 'seat.release'])
 
 /**
@@ -274,8 +281,16 @@ async function oneShot(
   if (asked.leaseMs === 0 && !takesNothing) {
     throw badField('Tranca-Session', undefined, expect('sessionOrLease'))
   }
-  const { namespace = NAMESPACE } = asked
-  const fields = { namespace, client: 'http', ttlMs: asked.leaseMs || ONE_COMMAND_TTL_MS }
+  if (asked.namespace === undefined && USES_NAMES.test(asked.op)) {
+    const { signal } = exchange
+    const elsewhere = await namespacesInsteadOfDefault({
+      request: (request) => caller.admin.request(request, { signal }),
+    })
+    if (elsewhere.length > 0)
+      throw badField('namespace', undefined, expect('namespaceOfErp', { names: elsewhere.join(', ') }))
+  }
+  const { namespace = DEFAULT_NAMESPACE } = asked
+  const fields = { namespace, client: SCRIPT_CLIENT, ttlMs: asked.leaseMs || ONE_COMMAND_TTL_MS }
   // Use the request's idempotency key as the session key, so that a retry of the request gets the same session.
   const opened = beginSession(exchange, caller, { ...fields, key: asked.request })
   return opened.catch((error) => withHttpFieldNames([[/^ttlMs$/, 'leaseMs']])(needing(asked.op, error)))

@@ -245,19 +245,19 @@ export const en = {
   siteMoreLeases:
     '{count:number} more {count:lease needs|leases need} attention. At the center, run: tranca site list',
   siteNumbersTwice:
-    "The site {site} and {other:said} have both issued numbers of {counter} from {first} to {last}. Correct the documents in the ERP. The site has no range of this counter, so give it one. At the center, run: tranca sequence authorize {sequence:arg} {rangeFrom:arg} {rangeTo:arg} --site {site:arg}{company:options}{branch:options}{namespace:options} --reason 'shared series'",
+    "The site {site} and {other:said} have both issued numbers of {counter} from {first} to {last}. Correct the documents in the ERP. The site has no range of this counter, so give it one. At the center, run: tranca sequence authorize {sequence:arg} {rangeFrom:arg} {rangeTo:arg} --site {site:arg}{company:options}{branch:options}{namespace:options} --new-counter --reason 'shared series'",
   siteNumbersOutside:
-    "The site {site} has issued numbers of {counter} from {first} to {last} without a range, so the center may issue them too. Give it a range. At the center, run: tranca sequence authorize {sequence:arg} {rangeFrom:arg} {rangeTo:arg} --site {site:arg}{company:options}{branch:options}{namespace:options} --reason 'shared series'",
+    "The site {site} has issued numbers of {counter} from {first} to {last} without a range, so the center may issue them too. Give it a range. At the center, run: tranca sequence authorize {sequence:arg} {rangeFrom:arg} {rangeTo:arg} --site {site:arg}{company:options}{branch:options}{namespace:options} --new-counter --reason 'shared series'",
   siteNumbersWereTwice:
     'The site {site} and {other:said} have both issued numbers of {counter} from {first} to {last}. The site has a range now. When you have corrected the documents in the ERP, run at the center: tranca sequence configure {sequence:arg} --dismiss-warnings{namespace:options}',
   siteNumbersNext:
-    "The site {site} has issued numbers of {counter} up to {last}, and the center is about to issue them again. This command records them as a gap. Mark that gap as used, and do not declare it. At the center, run now: tranca sequence set {sequence:arg} {last:arg}{scope:options} --reason 'issued at a site'",
+    "The site {site} has issued numbers of {counter} up to {last}, and the center is about to issue them again. This command records them as a gap. Mark that gap as used, and do not declare it. At the center, run now: tranca sequence set {sequence:arg} {last:arg}{scope:options} --new-counter --reason 'issued at a site'",
   siteNumbersWereOutside:
     'The site {site} has issued numbers of {counter} from {first} to {last}, outside its ranges. If the center has not passed them, move its counter beyond them with tranca sequence set. Mark the new gap as used, and do not declare it. Then run at the center: tranca sequence configure {sequence:arg} --dismiss-warnings{namespace:options}',
   siteNumbersAgain:
-    "The counter {counter} of the site {site} went back, so it may issue {first} to {last} again. This warning stays until you give tranca sequence configure the option --dismiss-warnings at the center. First run at the site: tranca sequence set {sequence:arg} {last:arg}{scope:options} --reason 'issued before'",
+    "The counter {counter} of the site {site} went back, so it may issue {first} to {last} again. This warning stays until you give tranca sequence configure the option --dismiss-warnings at the center. First run at the site: tranca sequence set {sequence:arg} {last:arg}{scope:options} --new-counter --reason 'issued before'",
   siteRangeUnknown:
-    "The site {site} has the range {first} to {last} of {counter}, but the center does not know it, perhaps since a restore. At the center, run: tranca sequence authorize {sequence:arg} {first:arg} {last:arg} --site {site:arg}{company:options}{branch:options}{namespace:options} --reason 'given before'",
+    "The site {site} has the range {first} to {last} of {counter}, but the center does not know it, perhaps since a restore. At the center, run: tranca sequence authorize {sequence:arg} {first:arg} {last:arg} --site {site:arg}{company:options}{branch:options}{namespace:options} --new-counter --reason 'given before'",
   siteRangeNotFetched:
     'The site {site} has not fetched the range {first} to {last} of {counter}, so it may issue the numbers of the center. At the site, check that the service tranca-site runs. To fetch the range now, run there: tranca site run --once',
   siteMoreNumbers:

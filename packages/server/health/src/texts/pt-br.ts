@@ -244,19 +244,19 @@ export const ptBr: Readonly<Record<keyof typeof en, string>> = {
   siteMoreLeases:
     'Mais {count:number} {count:cessão precisa|cessões precisam} de atenção. No centro, execute: tranca site list',
   siteNumbersTwice:
-    "A filial {site} e {other:said} emitiram os mesmos números de {counter}, de {first} a {last}. Corrija os documentos no ERP. A filial não tem faixa deste contador; dê uma a ela. No centro, execute: tranca sequence authorize {sequence:arg} {rangeFrom:arg} {rangeTo:arg} --site {site:arg}{company:options}{branch:options}{namespace:options} --reason 'série compartilhada'",
+    "A filial {site} e {other:said} emitiram os mesmos números de {counter}, de {first} a {last}. Corrija os documentos no ERP. A filial não tem faixa deste contador; dê uma a ela. No centro, execute: tranca sequence authorize {sequence:arg} {rangeFrom:arg} {rangeTo:arg} --site {site:arg}{company:options}{branch:options}{namespace:options} --new-counter --reason 'série compartilhada'",
   siteNumbersOutside:
-    "A filial {site} emitiu números de {counter}, de {first} a {last}, sem ter uma faixa, e o centro também pode emiti-los. Dê uma faixa a ela. No centro, execute: tranca sequence authorize {sequence:arg} {rangeFrom:arg} {rangeTo:arg} --site {site:arg}{company:options}{branch:options}{namespace:options} --reason 'série compartilhada'",
+    "A filial {site} emitiu números de {counter}, de {first} a {last}, sem ter uma faixa, e o centro também pode emiti-los. Dê uma faixa a ela. No centro, execute: tranca sequence authorize {sequence:arg} {rangeFrom:arg} {rangeTo:arg} --site {site:arg}{company:options}{branch:options}{namespace:options} --new-counter --reason 'série compartilhada'",
   siteNumbersWereTwice:
     'A filial {site} e {other:said} emitiram os mesmos números de {counter}, de {first} a {last}. Agora a filial tem uma faixa. Depois de corrigir os documentos no ERP, execute no centro: tranca sequence configure {sequence:arg} --dismiss-warnings{namespace:options}',
   siteNumbersNext:
-    "A filial {site} emitiu números de {counter} até {last}, e o centro está prestes a emiti-los de novo. Este comando os registra como lacuna. Marque essa lacuna como usada, e não a inutilize. No centro, execute agora: tranca sequence set {sequence:arg} {last:arg}{scope:options} --reason 'emitidos em uma filial'",
+    "A filial {site} emitiu números de {counter} até {last}, e o centro está prestes a emiti-los de novo. Este comando os registra como lacuna. Marque essa lacuna como usada, e não a inutilize. No centro, execute agora: tranca sequence set {sequence:arg} {last:arg}{scope:options} --new-counter --reason 'emitidos em uma filial'",
   siteNumbersWereOutside:
     'A filial {site} emitiu números de {counter}, de {first} a {last}, fora das suas faixas. Se o centro ainda não passou deles, avance o contador com tranca sequence set. Marque a nova lacuna como usada, e não a inutilize. Depois execute no centro: tranca sequence configure {sequence:arg} --dismiss-warnings{namespace:options}',
   siteNumbersAgain:
-    "O contador {counter} da filial {site} voltou atrás e pode emitir de novo os números de {first} a {last}. Este alerta fica até você dar a opção --dismiss-warnings ao tranca sequence configure no centro. Antes, execute na filial: tranca sequence set {sequence:arg} {last:arg}{scope:options} --reason 'já emitidos'",
+    "O contador {counter} da filial {site} voltou atrás e pode emitir de novo os números de {first} a {last}. Este alerta fica até você dar a opção --dismiss-warnings ao tranca sequence configure no centro. Antes, execute na filial: tranca sequence set {sequence:arg} {last:arg}{scope:options} --new-counter --reason 'já emitidos'",
   siteRangeUnknown:
-    "A filial {site} tem a faixa de {first} a {last} de {counter}, mas o centro não a conhece, talvez desde uma restauração. No centro, execute: tranca sequence authorize {sequence:arg} {first:arg} {last:arg} --site {site:arg}{company:options}{branch:options}{namespace:options} --reason 'faixa dada antes'",
+    "A filial {site} tem a faixa de {first} a {last} de {counter}, mas o centro não a conhece, talvez desde uma restauração. No centro, execute: tranca sequence authorize {sequence:arg} {first:arg} {last:arg} --site {site:arg}{company:options}{branch:options}{namespace:options} --new-counter --reason 'faixa dada antes'",
   siteRangeNotFetched:
     'A filial {site} não buscou a faixa de {first} a {last} de {counter} e pode emitir os números do centro. Na filial, confira se o serviço tranca-site está rodando. Para buscar a faixa agora, execute lá: tranca site run --once',
   siteMoreNumbers:

@@ -4,7 +4,12 @@ import { useRef, useState } from 'preact/hooks'
 import type { Counter, Doubt, Gap } from '../server/names.ts'
 import { tellIfChanged } from './changed-meanwhile.ts'
 import { useMonitor } from './context.ts'
-import { scopeOf } from './counter-scope.ts'
+import { counterName, scopeOf } from './counter-scope.ts'
+
+/** Such as "nf, company 01, branch 0101, namespace production". */
+function placeOf(counter: Pick<Counter, 'namespace' | 'name' | 'scope'>, words: Parameters<typeof counterName>[1]): string {
+  return `${counterName(counter, words)}, namespace ${counter.namespace}`
+}
 
 /** Tax authorities want a reason of this length. */
 const { reasonLengthMin, reasonLengthMax } = wireLimits
@@ -111,7 +116,7 @@ export function GapDialog({
   return (
     <Dialog
       title={words.gapTitle(name)}
-      sub={words.freeNow(format.number(free))}
+      sub={`${placeOf(numbers, words)}. ${words.freeNow(format.number(free))}`}
       will={[{ tone: 'warn', text: words.gapWill }]}
       back={words.keep}
       action={words.declare}
@@ -171,7 +176,7 @@ export function SettleDialog({ doubt, onClose }: { doubt: Doubt; onClose: () => 
   return (
     <Dialog
       title={words.settleTitle(shown)}
-      sub={document === '' ? words.settleSub : words.settleDocument(document)}
+      sub={`${placeOf(doubt, words)}. ${document === '' ? words.settleSub : words.settleDocument(document)}`}
       fieldsFirst
       will={
         end === ''
@@ -259,7 +264,7 @@ export function FileDialog({ gap, onClose }: { gap: Gap; onClose: () => void }) 
   return (
     <Dialog
       title={words.fileTitle(prefix + (from === to ? from : words.range(from, to)))}
-      sub={words.fileSub}
+      sub={`${placeOf(gap, words)}. ${words.fileSub}`}
       back={words.keep}
       action={words.file}
       onAction={act}

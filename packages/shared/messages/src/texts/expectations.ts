@@ -159,6 +159,8 @@ const en = {
   oneValue: 'one value',
   reservation: 'the `reservation` of POST {path}',
   session: 'the `session` of POST /v1/sessions',
+  namespaceOfErp:
+    'the namespace of your ERP, because no program uses the default `production`, and these have counters: {names}',
   sessionOrLease: 'the `session` of POST /v1/sessions, or `leaseMs` in the body',
   page: 'the `page` of GET /v1/me',
   ownHost: 'the name or the address of this service',
@@ -327,6 +329,8 @@ const ptBr = {
   oneValue: 'um só valor',
   reservation: 'o `reservation` de POST {path}',
   session: 'o `session` de POST /v1/sessions',
+  namespaceOfErp:
+    'o namespace do seu ERP, pois nenhum programa usa o padrão `production`, e estes têm contadores: {names}',
   sessionOrLease: 'o `session` de POST /v1/sessions, ou `leaseMs` no corpo',
   page: 'o `page` de GET /v1/me',
   ownHost: 'o nome ou o endereço deste serviço',

@@ -89,11 +89,11 @@ final class RollbackCause {
     if (cause == null && violation != null) cause = ofError(sql.within(LOOK_S));
   }
 
-  /** Completes the fields of a rollback. The protocol has no cause `numberKey`, so only the evidence `duplicateKey` reports it. */
+  /** Completes the fields of a rollback. The protocol has no cause `numberKey`, so the evidence `duplicateKey` tells it apart. */
   Map<String, Object> addTo(Map<String, Object> why) {
     Map<String, Object> fields = new HashMap<>(why);
     if (STORED.equals(cause) || NUMBER_KEY.equals(cause)) fields.replace("evidence", "duplicateKey");
-    if (cause != null && !cause.equals(NUMBER_KEY)) fields.put("cause", cause);
+    if (cause != null) fields.put("cause", cause.equals(NUMBER_KEY) ? VIOLATED : cause);
     return fields;
   }
 
@@ -122,7 +122,8 @@ final class RollbackCause {
     boolean isNamed = companions.isEmpty() && (isInMessage(number.text()) || isInMessage(number.value()));
     String unexplained = isNamed ? NUMBER_KEY : VIOLATED;
     if (key.isEmpty()) return unexplained;
-    if (!isInKey(number.reservation) && companions.stream().noneMatch(this::isInKey)) return OTHER;
+    // A key without the number proves nothing: the database may have cut it short, or store the number in another form.
+    if (!isInKey(number.reservation) && companions.stream().noneMatch(this::isInKey)) return VIOLATED;
 
     String separator = sql.dialect.get("keySeparator").text;
     List<String> values = splitKey(separator);
