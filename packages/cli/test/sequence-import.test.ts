@@ -34,7 +34,7 @@ await t.test('a doubtful table is refused before any line is applied, or it gets
     '--dry-run',
   )
   t.equal(cut.code, 0)
-  t.match(cut.stderr, /no prefix and the offset -03:00.*: nf\. .*sequence configure/)
+  t.match(cut.stderr, /no prefix: nf\. .*sequence configure/)
   t.match(cut.stderr, /not used: obs\.\nLine 2: check the zeros of company and branch 1\/101/)
   await askJson('sequence', 'set', 'nf', '000002', '--width', '6', ...place, ...why)
   const file = table('name;company;branch;last', 'order;01;0101;5', 'nf;1;101;4711')
@@ -62,7 +62,7 @@ await t.test('many lines share a connection, and show progress', async (t) => {
     hook.disable()
     t.equal(
       stderr.replace(/^New sequences .*\n/m, ''),
-      'Comparing 5500 lines with the cluster ...\nSet 5000 of 5500 ...\nSet: 5500. Left as they are: 0.\n',
+      'Comparing 5500 lines with the cluster ...\nSet 5000 of 5500 ...\nSet: 5500. Left as they are: 0. Namespace: production.\n',
     )
     // The client connects again when a busy leader is silent for a moment.
     t.ok(connections >= 1 && connections < count / 100, `${connections} connections`)

@@ -10,7 +10,7 @@ const pool = new pg.Pool()
 pool.on('error', (error) => console.warn(error.message))
 const tranca = new Connector({
   addresses: process.env.TRANCA_ADDRESSES ?? '127.0.0.1:5555,127.0.0.1:5556,127.0.0.1:5557',
-  namespace: 'shop',
+  namespace: 'production',
   failFast: true,
   patienceMs: 5000,
 })

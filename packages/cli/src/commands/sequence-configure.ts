@@ -4,12 +4,13 @@ import { printable } from '@tranca/tool'
 import type { Command } from 'commander'
 import { type Kit, leaf } from '../command-kit.ts'
 import type { Context } from '../context.ts'
-import { complaint, usage } from '../errors.ts'
+import { complaint } from '../errors.ts'
 import { refuseUnnamedNamespace } from '../numbering/other-namespaces.ts'
 import { wholeNumber } from '../numbers.ts'
 import {
   type DefinitionOptions,
   definitionOptions,
+  offsetOf,
   specOf,
   warnOfPlaceholder,
   warnOfStart,
@@ -19,11 +20,8 @@ interface ConfigureOptions extends DefinitionOptions {
   readonly jumpMax?: string
   readonly declareGaps?: string
   readonly chained?: string
-  readonly utcOffset?: string
   readonly dismissWarnings?: boolean
 }
-
-const UTC_OFFSET_MINUTES_MAX = 14 * 60
 
 /** `sequence configure`: changes the settings that are named, and no others. */
 export function addConfigure(kit: Kit, sequence: Command): void {
@@ -38,7 +36,6 @@ export function addConfigure(kit: Kit, sequence: Command): void {
         ['--jump-max <count>', 'option.jumpMax'],
         ['--declare-gaps <yes|no>', 'option.mustFile'],
         ['--chained <yes|no>', 'option.chained'],
-        ['--utc-offset <+hh:mm>', 'option.utcOffset'],
         ['--dismiss-warnings', 'option.dismissWarnings'],
         // No defaults: what is not named stays.
         ...definitionOptions
@@ -71,7 +68,7 @@ async function configure(context: Context, options: ConfigureOptions, name: stri
     ...(options.dismissWarnings === true && { dismissWarnings: true }),
   }
   const { kind, digits, width, start, reset, numberPrefix: prefix, utcOffset } = options
-  const zone = utcOffset === undefined ? {} : { utcOffsetMinutes: minutesOf(context, utcOffset) }
+  const zone = offsetOf(context, utcOffset)
   const hasSettings = Object.keys(settings).length > 0
   const hasForm = [kind, digits, width, start, reset].some((given) => given !== undefined)
   const defines = hasForm || prefix !== undefined || utcOffset !== undefined
@@ -103,16 +100,9 @@ async function configure(context: Context, options: ConfigureOptions, name: stri
     if (hasSettings || isUnknown)
       await session.request({ op: 'sequence.configure', name, ...settings }, { deadlineMs })
   })
-  out.data({ name, ...settings, prefix, ...zone }, () => out.say('say.configured', { name }))
-}
-
-function minutesOf({ texts }: Context, text: string): number {
-  // Members with different versions of the time zone database would begin a period at different moments.
-  if (/^[A-Za-z]/.test(text)) throw usage(texts.get('sequence.noZone', { text: printable(text) }))
-  const [, sign, hours, minutes = '0'] = /^([+-]?)(\d\d?)(?::([0-5]\d))?$/.exec(text) ?? []
-  const total = Number(hours) * 60 + Number(minutes)
-  if (total <= UTC_OFFSET_MINUTES_MAX) return sign === '-' ? 0 - total : total
-  throw complaint('notOffset', { text })
+  out.data({ name, ...settings, prefix, utcOffsetMinutes: zone.utcOffsetMinutes }, () =>
+    out.say('say.configured', { name }),
+  )
 }
 
 function yesOrNo(flag: string, text: string | undefined): boolean | undefined {

@@ -1,5 +1,5 @@
 import type { ResultOf } from '@tranca/client'
-import { collect } from '@tranca/client/internal'
+import { collect, HOLDER_LOST } from '@tranca/client/internal'
 import { stateInGap } from '@tranca/health/internal/gap-filing'
 import { gapReasonText } from '@tranca/messages/internal'
 import type { Command } from 'commander'
@@ -26,13 +26,17 @@ export async function listInDoubt(context: Context, prefix: string, limit: numbe
       scope.branch,
       scope.period,
       value,
-      document,
+      documentText(context, document),
       owner,
       client,
       formatMoment(sinceMs),
     ],
   })
   if (total > 0) context.out.say('settle.doubts')
+}
+
+function documentText({ out }: Context, document: string | undefined): string | undefined {
+  return document === HOLDER_LOST ? out.word(HOLDER_LOST) : document
 }
 
 async function stateOfGap(
@@ -91,7 +95,7 @@ export function addLookup(kit: Kit, sequence: Command): void {
               owner,
               client,
               atMs === undefined ? undefined : formatMoment(atMs),
-              document,
+              documentText(context, document),
               reason && gapReasonText(reason, context.texts.language),
             ],
           ],

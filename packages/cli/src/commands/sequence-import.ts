@@ -5,6 +5,7 @@ import type { Command } from 'commander'
 import { type Kit, leaf } from '../command-kit.ts'
 import { confirm } from '../confirm.ts'
 import type { Context } from '../context.ts'
+import { usage } from '../errors.ts'
 import { BATCH_SIZE, inBatches, LONG_WORK } from '../numbering/batches.ts'
 import { groupBy } from '../numbering/lookalikes.ts'
 import { refuseUnnamedNamespace } from '../numbering/other-namespaces.ts'
@@ -12,7 +13,7 @@ import type { Planned } from '../numbering/plan.ts'
 import { counterKey } from '../numbering/table.ts'
 import { compare, readNumberingFile, setCounters } from '../numbering/transfer.ts'
 import { wholeNumber } from '../numbers.ts'
-import { DEFAULT_WIDTH } from './sequence-options.ts'
+import { DEFAULT_WIDTH, offsetOf, utcOffsetOption } from './sequence-options.ts'
 import { needReason } from './sequence-set.ts'
 
 interface ImportOptions {
@@ -20,6 +21,7 @@ interface ImportOptions {
   readonly yes?: boolean
   readonly dryRun?: boolean
   readonly width?: string
+  readonly utcOffset?: string
 }
 
 const NAMED_MAX = 5
@@ -37,6 +39,7 @@ export function addImport(kit: Kit, sequence: Command): void {
         ['--dry-run', 'option.dryRun'],
         ['--yes', 'option.yes'],
         ['--width <digits>', 'option.width', String(DEFAULT_WIDTH)],
+        utcOffsetOption,
         ['--reason <text>', 'option.reason'],
       ],
       shared: 'namespace',
@@ -56,10 +59,16 @@ async function importNumbers(context: Context, options: ImportOptions, file: str
   const isDry = options.dryRun === true
   const reason = isDry ? '' : needReason(options.reason)
   const width = wholeNumber('--width', options.width, 1, 20) ?? DEFAULT_WIDTH
+  const offset = offsetOf(context, options.utcOffset)
   const table = readNumberingFile(context, { file, label: file })
   await refuseUnnamedNamespace(context)
   // No session yet: printing a large table, or waiting for a pager, would keep it from being renewed.
-  const plan = await context.withAdmin((admin) => compare(context, admin, table, width))
+  const compared = await context.withAdmin((admin) => compare(context, admin, table, width))
+  const plan = compared.map((one) => (one.spec ? { ...one, spec: { ...one.spec, ...offset } } : one))
+  // The cluster would refuse this line only after it has applied those before it.
+  const unstated = plan.find(({ spec }) => spec?.lacksOffset && spec.reset !== 'never')
+  if (unstated !== undefined)
+    throw usage(context.texts.get('import.noOffset', { line: unstated.line, name: printable(unstated.name) }))
   if (isDry) {
     return out.data({ set: 0, lines: plan }, () => {
       show(context, plan)

@@ -4,7 +4,7 @@ import { printable } from '@tranca/tool'
 import type { Sentence } from '@tranca/tool/sentences'
 import type { LeafSpec } from '../command-kit.ts'
 import type { Context } from '../context.ts'
-import { complaint } from '../errors.ts'
+import { complaint, usage } from '../errors.ts'
 import { wholeNumber } from '../numbers.ts'
 import { say } from '../texts/complaints.ts'
 
@@ -22,6 +22,7 @@ export interface DefinitionOptions {
   readonly numberPrefix?: string
   readonly start?: string
   readonly reset?: string
+  readonly utcOffset?: string
   readonly seed?: string
 }
 
@@ -35,6 +36,8 @@ export const scopeOptions: Options = [
 
 export const newCounterOption: Options[number] = ['--new-counter', 'option.newCounter']
 
+export const utcOffsetOption: Options[number] = ['--utc-offset <+hh:mm>', 'option.utcOffset']
+
 export const definitionOptions: Options = [
   ['--kind <gapless|fast>', 'option.kind'],
   ['--digits <decimal|soma1>', 'option.digits', 'decimal'],
@@ -42,25 +45,34 @@ export const definitionOptions: Options = [
   ['--number-prefix <text>', 'option.numberPrefix'],
   ['--start <value>', 'option.start'],
   ['--reset <period>', 'option.reset', 'never'],
+  utcOffsetOption,
   ['--seed <value>', 'option.seed'],
 ]
 
 export const DEFAULT_WIDTH = 9
+const UTC_OFFSET_MINUTES_MAX = 14 * 60
 
 export function scopeOf(options: ScopeOptions): { company: string; branch: string; period?: string } {
   const { company = '', branch = '', period } = options
   return period === undefined ? { company, branch } : { company, branch, period }
 }
 
+/** Returns the fields of a draw's scope that are empty only because no option has stated them. */
+export function omittedOf(options: ScopeOptions): ('company' | 'branch')[] {
+  return (['company', 'branch'] as const).filter((part) => options[part] === undefined)
+}
+
 /** The part of the request that defines the sequence, or its counter, if it does not exist yet. */
 export function definitionOf(
+  context: Context,
   options: DefinitionOptions,
   fallbackKind: 'gapless' | 'fast',
 ): { spec?: SequenceSpec; seedIfAbsent?: string } {
   const { kind, digits, width, numberPrefix, start, reset, seed } = options
   const seedIfAbsent = seed === undefined ? {} : { seedIfAbsent: seed }
   const asked = [kind, digits, width, numberPrefix, start, reset].some((each) => each !== undefined)
-  return asked ? { spec: specOf(options, fallbackKind), ...seedIfAbsent } : seedIfAbsent
+  const offset = offsetOf(context, options.utcOffset)
+  return asked ? { spec: { ...specOf(options, fallbackKind), ...offset }, ...seedIfAbsent } : seedIfAbsent
 }
 
 /** @param before the definition in force: what the options do not name stays as it is there */
@@ -81,6 +93,20 @@ export function specOf(
   }
 }
 
+/** The part of a definition that `--utc-offset` gives. Without the option, an existing sequence keeps its offset. */
+export function offsetOf(
+  { texts }: Context,
+  text: string | undefined,
+): { readonly utcOffsetMinutes?: number; readonly lacksOffset: boolean } {
+  if (text === undefined) return { lacksOffset: true }
+  // Members with different versions of the time zone database would begin a period at different moments.
+  if (/^[A-Za-z]/.test(text)) throw usage(texts.get('sequence.noZone', { text: printable(text) }))
+  const [, sign, hours, minutes = '0'] = /^([+-]?)(\d\d?)(?::([0-5]\d))?$/.exec(text) ?? []
+  const total = Number(hours) * 60 + Number(minutes)
+  if (!(total <= UTC_OFFSET_MINUTES_MAX)) throw complaint('notOffset', { text })
+  return { utcOffsetMinutes: sign === '-' ? 0 - total : total, lacksOffset: false }
+}
+
 function oneOf<const T extends string>(flag: string, text: string, allowed: readonly T[]): T {
   const found = allowed.find((each) => each === text)
   if (found !== undefined) return found
@@ -97,10 +123,13 @@ const LIKE_PLACEHOLDER = /\{+[^{}]*\}*|\}|%\(\w+\)s|%[A-Za-z]|\.(?:YY|YYYY|MM|DD
 /** A placeholder that is nearly right would be printed on every document. */
 export function warnOfPlaceholder({ out }: Context, { numberPrefix = '' }: DefinitionOptions): void {
   const long = hasShortYear(numberPrefix) ? numberPrefix.replaceAll('{yy}', '{year}') : numberPrefix
-  const rest = long.replace(/(?<!\{)\{(?:year|month|day)\}/g, '')
+  const rest = long.replace(/(?<!\{)\{(?:year|month|day|company|branch)\}/g, '')
   const [text] = LIKE_PLACEHOLDER.exec(rest) ?? []
   if (text !== undefined)
-    out.warn('sequence.noPlaceholder', { text: printable(text), known: '{year} | {yy}, {month}, {day}' })
+    out.warn('sequence.noPlaceholder', {
+      text: printable(text),
+      known: '{year} | {yy}, {month}, {day}, {company}, {branch}',
+    })
 }
 
 /** People take `--start` for the place at which the present period goes on. */

@@ -1,8 +1,9 @@
-import type { RequestOf } from '@tranca/client'
+import type { RequestOf, Session } from '@tranca/client'
+import { findSequence } from '@tranca/settlement'
 import type { Command } from 'commander'
 import { type Kit, leaf } from '../command-kit.ts'
 import type { Context } from '../context.ts'
-import { complaint } from '../errors.ts'
+import { complaint, usage } from '../errors.ts'
 import { warnGiven } from '../given-options.ts'
 import { rangesOf } from '../site/numbers.ts'
 import { counterMeant, counterText } from './sequence-counter.ts'
@@ -11,6 +12,7 @@ import {
   definitionOf,
   definitionOptions,
   newCounterOption,
+  offsetOf,
   type ScopeOptions,
   scopeOf,
   scopeOptions,
@@ -27,8 +29,8 @@ type AuthorizeOptions = ScopeOptions &
     readonly site?: string
   }
 
-/** The last day of a range that has no end. */
-const FOREVER = '9999-12-31'
+/** The days of a range that is always valid. It needs no offset from UTC. */
+const ALWAYS = { validFrom: '0000-01-01', validUntil: '9999-12-31' } as const
 
 type Range = RequestOf<'sequence.authorize'>['ranges'][number]
 
@@ -59,7 +61,7 @@ export function addRanges(kit: Kit, sequence: Command): void {
       ],
       shared: 'namespace',
       examples: [
-        "tranca sequence authorize folio 000001 005000 --valid-from 2026-01-19 --valid-until 2028-01-19 --reason 'resolution 18764'",
+        "tranca sequence authorize folio 000001 005000 --valid-from 2026-01-19 --valid-until 2028-01-19 --utc-offset -05:00 --reason 'resolution 18764'",
         "tranca sequence authorize folio 005001 009000 --number-prefix SETP --valid-from 2027-06-01 --valid-until 2029-06-01 --attachment CAF-77 --reason 'new CAF'",
         "tranca sequence authorize nf 500000001 600000000 --site curitiba --company 01 --branch 0101 --reason 'new branch'",
         "tranca sequence authorize folio --clear --reason 'not needed any more'",
@@ -159,7 +161,7 @@ async function authorize(
     warnGiven(context, options, ['attachment', 'validFrom', 'validUntil'], 'unusedWith', '--clear')
   // The first range says how long the numbers are.
   const width = known === undefined && from !== undefined ? { width: String(from.length) } : {}
-  const { spec } = definitionOf({ ...width, ...definition }, 'gapless')
+  const { spec } = definitionOf(context, { ...width, ...definition }, 'gapless')
   const others = (known ?? []).filter((one) => {
     if (options.clear === true) return !isAt(one, options.site)
     return !added.some(({ from, to }) => one.from === from && one.to === to)
@@ -171,9 +173,10 @@ async function authorize(
   })
   const ranges = [...others, ...corrected].sort((a, b) => (a.from < b.from ? -1 : 1))
   const request = { op: 'sequence.authorize', owner, name, scope: scopeOf(options), ranges, reason } as const
-  const { count } = await context.withSession((session) =>
-    session.request({ ...request, ...(spec && { spec }) }, { deadlineMs }),
-  )
+  const { count } = await context.withSession(async (session) => {
+    if (options.utcOffset !== undefined) await stateOffset(context, session, name, options.utcOffset)
+    return session.request({ ...request, ...(spec && { spec }) }, { deadlineMs })
+  })
   const { site } = options
   const sites =
     site === undefined || options.clear === true ? [] : (await context.ask({ op: 'site.list' })).sites
@@ -191,9 +194,19 @@ async function authorize(
     if (sites.some((one) => isAt(one, site))) {
       return out.say('say.numbersForSite', given)
     }
-    const today = new Date(context.io.now()).toISOString().slice(0, 10)
-    out.say('say.numbersAtSite', { ...given, today, forever: FOREVER })
+    out.say('say.numbersAtSite', { ...given, ...ALWAYS })
   })
+}
+
+/** Gives an existing sequence the offset of `--utc-offset`, if nobody has stated one yet. */
+async function stateOffset(context: Context, session: Session, name: string, text: string): Promise<void> {
+  const { namespace, texts, timeoutMs: deadlineMs } = context
+  const before = (await findSequence(session, namespace, name))?.spec
+  if (before === undefined) return
+  const spec = { ...before, ...offsetOf(context, text) }
+  if (before.lacksOffset) await session.request({ op: 'sequence.define', name, spec }, { deadlineMs })
+  else if (spec.utcOffsetMinutes !== before.utcOffsetMinutes)
+    throw usage(texts.get('sequence.otherOffset', { name, text }))
 }
 
 /** Names of sites have no case. Undefined: this cluster. */
@@ -206,7 +219,7 @@ function rangeFrom(options: AuthorizeOptions, from: string | undefined, to: stri
   if (from === undefined || to === undefined) throw complaint('missing', { flag: '<from> and <to>' })
   // How long its numbers are good is the matter of the site.
   const { validFrom, validUntil } = {
-    ...(site && { validFrom: '0000-01-01', validUntil: FOREVER }),
+    ...(site && ALWAYS),
     ...options,
   }
   if (validFrom === undefined) throw complaint('noFirstDay')

@@ -1,3 +1,4 @@
+import { HOLDER_LOST } from '@tranca/client/internal'
 import type { Command } from 'commander'
 import { type Kit, leaf } from '../command-kit.ts'
 import type { Context } from '../context.ts'
@@ -12,6 +13,7 @@ import {
   definitionOf,
   definitionOptions,
   newCounterOption,
+  omittedOf,
   type ScopeOptions,
   scopeOf,
   scopeOptions,
@@ -21,7 +23,8 @@ import { valueMeant } from './sequence-value.ts'
 
 type Reserved = DetachedSession & { readonly held: Extract<HeldThing, { kind: 'reservation' }> }
 
-type ReserveOptions = ScopeOptions & DefinitionOptions & { readonly ttl?: string; readonly owner?: string }
+type ReserveOptions = ScopeOptions &
+  DefinitionOptions & { readonly ttl?: string; readonly owner?: string; readonly reuse?: boolean }
 
 /** `sequence reserve`, and the later calls that send the number away, confirm it or roll it back. */
 export function addReservations(kit: Kit, sequence: Command): void {
@@ -35,6 +38,7 @@ export function addReservations(kit: Kit, sequence: Command): void {
       options: [
         ['--ttl <duration>', 'option.ttl', '60s'],
         ['--owner <name>', 'option.owner'],
+        ['--reuse', 'option.reuseNumber'],
         ...scopeOptions,
         newCounterOption,
         ...definitionOptions,
@@ -72,17 +76,18 @@ export function addReservations(kit: Kit, sequence: Command): void {
       const { document } = options
       const doubt = await endOrDoubt(context, 'depart', options, name, value)
       if (doubt === undefined) return
-      const { id, scope } = doubt
-      if (document !== undefined) {
+      const { id, scope, isLost } = doubt
+      if (document !== undefined || isLost) {
         const { owner, timeoutMs: deadlineMs } = context
-        const meant = await valueMeant(context, options, name, value)
-        const number = { owner, name, scope: scopeOf(options), value: meant, id }
+        const meant = await valueMeant(context, scope, name, value)
+        const number = { owner, name, scope, value: meant, id }
         await context.withSession((session) =>
-          session.request({ op: 'sequence.depart', ...number, document }, { deadlineMs }),
+          session.request({ op: 'sequence.depart', ...number, document: document ?? '' }, { deadlineMs }),
         )
       }
       context.out.data({ name, scope, value, id }, () => {
         context.out.say('say.departed', {
+          ...scope,
           text: value,
           counter: counterText(context, name, scope),
           name,
@@ -121,8 +126,10 @@ export function addReservations(kit: Kit, sequence: Command): void {
       async (context, options: ByIdOptions, name: string, value: string) => {
         if (options.hash !== undefined && options.id === undefined)
           throw complaint('onlyWith', { flag: '--hash', other: '--id' })
-        const id = options.id ?? (await endOrDoubt(context, verb, options, name, value))?.id
-        if (id !== undefined) await settleById(context, verb, { ...options, id: String(id) }, name, value)
+        if (options.id !== undefined) return settleById(context, verb, options, name, value)
+        const doubt = await endOrDoubt(context, verb, options, name, value)
+        if (doubt !== undefined)
+          await settleById(context, verb, { ...options, ...doubt.scope, id: String(doubt.id) }, name, value)
       },
     )
   }
@@ -133,13 +140,24 @@ async function reserve(context: Context, options: ReserveOptions, name: string):
   const ttlMs = parseDuration(options.ttl ?? '60s')
   const owner = options.owner ?? context.owner
   const scope = scopeOf(options)
-  const definition = definitionOf(options, 'gapless')
+  const definition = definitionOf(context, options, 'gapless')
   warnOfDefinition(context, options)
   await mustRemember(context.sessionFile, io.now())
   await counterMeant(context, options, name, 'creates')
   const opened = await DetachableSession.open(context, ttlMs)
   const { session: left, result: reissued } = await opened.leaveWith(context, async () => {
-    const got = await opened.request({ op: 'sequence.reserve', owner, name, scope, ...definition }, timeoutMs)
+    const got = await opened.request(
+      {
+        op: 'sequence.reserve',
+        owner,
+        name,
+        scope,
+        ...definition,
+        omitted: omittedOf(options),
+        doubts: options.reuse !== true,
+      },
+      timeoutMs,
+    )
     const { company, branch } = scope
     const { value, period } = got
     const text = got.prefix + value
@@ -169,20 +187,23 @@ async function endOrDoubt(
   options: ScopeOptions & { readonly document?: string },
   name: string,
   value: string,
-): Promise<{ readonly id: number; readonly scope: Scope } | undefined> {
+): Promise<{ readonly id: number; readonly scope: Scope; readonly isLost: boolean } | undefined> {
   try {
     await end(context, verb, options, name, value)
     return undefined
   } catch (error) {
-    if (!(error instanceof CliError && error.code === 'NOTHING_HELD')) throw error
+    if (!(error instanceof CliError && ['NOTHING_HELD', 'reservationLost'].includes(error.code))) throw error
+    const lost = error.detail as { readonly scope?: Scope; readonly session?: number }
     const { namespace } = context
-    const scope = await counterMeant(context, options, name, 'issued')
-    const meant = await valueMeant(context, options, name, value)
-    const asked = { op: 'sequence.lookup', namespace, name, scope: scopeOf(options), value: meant } as const
+    const scope = lost.scope ?? (await counterMeant(context, options, name, 'issued'))
+    const meant = await valueMeant(context, scope, name, value)
+    const asked = { op: 'sequence.lookup', namespace, name, scope, value: meant } as const
     // A refusal says less than the first error.
     const found = await context.ask(asked).catch(() => undefined)
-    if (found?.state === 'inDoubt' && found.id !== undefined) return { id: found.id, scope }
-    if (found === undefined || found.state === 'reserved') throw error
+    const isOwn = lost.session === undefined || lost.session === found?.session
+    if (found?.state === 'inDoubt' && found.id !== undefined && isOwn)
+      return { id: found.id, scope, isLost: found.document === HOLDER_LOST }
+    if (found === undefined || found.state === 'reserved' || lost.scope !== undefined) throw error
     // Also if the state is the one that was wanted: somebody else may have got the number in between, and used it.
     const state = context.out.word(`number.${found.state}`)
     throw new CliError('numberEnded', `${name} ${meant} is ${found.state}`, {
@@ -219,9 +240,9 @@ async function end(
     }
   } catch (error) {
     if (!(error instanceof CliError && error.code === 'sessionUnknown')) throw error
-    // The session is over and cannot be used again: forget it, and report that the number is lost.
+    // The session is over and cannot be used again: forget it, and report that the reservation is lost.
     await forget(sessionFile, io.now(), left)
-    throw new CliError('reservationLost', error.message, { name, value })
+    throw new CliError('reservationLost', error.message, { name, value, scope, session: left.session })
   }
   await forget(sessionFile, io.now(), left)
   const counter = counterText(context, name, scope)

@@ -122,7 +122,7 @@ async function setOne(
   { name, value: text, reason }: Numbered & { readonly reason: string },
 ): Promise<void> {
   const { out, owner, timeoutMs } = context
-  const { spec } = definitionOf(options, 'gapless')
+  const { spec } = definitionOf(context, options, 'gapless')
   warnOfDefinition(context, options)
   const scope = await counterMeant(context, options, name, 'creates')
   const value = await valueMeant(context, options, name, text)

@@ -24,6 +24,7 @@ import {
   definitionOf,
   definitionOptions,
   newCounterOption,
+  omittedOf,
   type ScopeOptions,
   scopeOf,
   scopeOptions,
@@ -98,7 +99,7 @@ export function addSequence(kit: Kit, program: Command): void {
       examples: [
         'tranca sequence next tickets --kind fast --width 9',
         'tranca sequence next tickets --count 100',
-        'tranca sequence next batches --company 01 --branch 0101 --kind fast --reset year',
+        'tranca sequence next batches --company 01 --branch 0101 --kind fast --reset year --utc-offset -03:00',
       ],
       exits: ['ok', 'refused', 'usage', 'unreachable', 'timeout'],
     },
@@ -274,7 +275,7 @@ type NextOptions = ScopeOptions & DefinitionOptions & { readonly count?: string 
 async function next(context: Context, options: NextOptions, name: string): Promise<void> {
   const { out, owner, timeoutMs } = context
   const count = wholeNumber('--count', options.count, 1, 10_000) ?? 1
-  const definition = definitionOf(options, 'fast')
+  const definition = definitionOf(context, options, 'fast')
   warnOfDefinition(context, options)
   const meant = await counterMeant(context, options, name, 'creates')
   const result = await context.withSession((session) =>
@@ -284,6 +285,7 @@ async function next(context: Context, options: NextOptions, name: string): Promi
         owner,
         name,
         scope: scopeOf(options),
+        omitted: omittedOf(options),
         count,
         ...definition,
       },

@@ -1,7 +1,13 @@
-/** Which counter and namespace a command means. */
+/** Which counter, namespace and offset a command means, and numbers whose programs have ended. */
 export const countersEn = {
   'option.newCounter':
     'create the counter, although the sequence has only counters of other companies or branches',
+  'option.reuseNumber': 'issue the number again if its time ends; without this option, it is then in doubt',
+  'word.holderLost': 'unknown: its program ended',
+  'import.noOffset':
+    "Line {line}: the new sequence '{name}' has periods, so it needs the offset from UTC at which they begin. Add it, such as --utc-offset -03:00 for Brasília.",
+  'sequence.otherOffset':
+    "'{name}' has another offset from UTC. To change it: tranca sequence configure {name:arg} --utc-offset {text:arg}{namespace:options}",
   'counter.company': 'company {code}',
   'counter.branch': 'branch {code}',
   'counter.period': 'period {code}',
@@ -19,6 +25,12 @@ export const countersEn = {
 export const countersPtBr: Readonly<Record<keyof typeof countersEn, string>> = {
   'option.newCounter':
     'cria o contador, embora a sequência só tenha contadores de outras empresas ou filiais',
+  'option.reuseNumber': 'emite o número de novo se o prazo acabar; sem esta opção, ele fica em dúvida',
+  'word.holderLost': 'desconhecido: o programa terminou',
+  'import.noOffset':
+    "Linha {line}: a sequência nova '{name}' tem períodos, então precisa da diferença para o UTC com que eles começam. Informe-a, como --utc-offset -03:00 para Brasília.",
+  'sequence.otherOffset':
+    "'{name}' tem outra diferença para o UTC. Para mudá-la: tranca sequence configure {name:arg} --utc-offset {text:arg}{namespace:options}",
   'counter.company': 'empresa {code}',
   'counter.branch': 'filial {code}',
   'counter.period': 'período {code}',

@@ -122,8 +122,10 @@ export const en = {
   'option.kind': 'kind of a new sequence: gapless or fast',
   'option.digits': 'order of the values: decimal or soma1',
   'option.width': 'digits of each value',
-  'option.utcOffset': 'time zone of periods and ranges; a new sequence has -03:00',
-  'option.numberPrefix': 'printed before each value; year, yy, month or day in braces is that of the number',
+  'option.utcOffset':
+    'offset from UTC at which periods and ranges begin, such as -03:00; a new sequence with either needs it',
+  'option.numberPrefix':
+    'printed before each value; year, yy, month, day, company or branch in braces is that of the number',
   'option.start': 'first value of each counter, in every period (default: 1)',
   'option.dismissWarnings': 'end the warnings of a late start, and of programs with other settings',
   'option.reset': 'restart the counter in each period: never, year, month or day',
@@ -411,7 +413,7 @@ export const en = {
   'sequence.startRepeats':
     'Every period begins at {start}. To go on after a number in one period only, keep the start at 1 and use: tranca sequence set',
   'sequence.importDefaults':
-    'New sequences get no prefix and the offset -03:00, whatever their programs ask for: {names}. To change that, run before the first document: tranca sequence configure NAME --number-prefix TEXT --utc-offset +01:00',
+    'New sequences get no prefix: {names}. If their numbers have one, run before the first document: tranca sequence configure NAME --number-prefix TEXT{namespace:options}',
   'sequence.beganAt':
     'The counter began at {first}. Tranca has not issued this number, and does not know whether a document has it.',
   'sequence.prefixWithoutReset':
@@ -799,7 +801,7 @@ export const en = {
   'say.authorized':
     '{counter} has authorized ranges: {ranges}. Numbers left: {count}. When a range ends, Tranca continues with the next one.',
   'say.numbersAtSite':
-    "The numbers {from} to {to} of '{name}' belong to {site}. This cluster does not issue them. Now run there:\n  tranca sequence authorize {name:arg} {from:arg} {to:arg}{company:options}{branch:options}{namespace:options} --new-counter --valid-from {today:arg} --valid-until {forever:arg} --reason {site:arg}",
+    "The numbers {from} to {to} of '{name}' belong to {site}. This cluster does not issue them. Now run there:\n  tranca sequence authorize {name:arg} {from:arg} {to:arg}{company:options}{branch:options}{namespace:options} --new-counter --valid-from {validFrom:arg} --valid-until {validUntil:arg} --reason {site:arg}",
   'say.numbersForSite':
     "The numbers {from} to {to} of '{name}' belong to {site}. This cluster does not issue them. {site} fetches them within a minute. Let its ERP wait until this command at the site shows them: tranca sequence ranges {name:arg}{company:options}{branch:options}{namespace:options}",
   'say.rangeCovers': 'The range covers only draws with company {company} and branch {branch}.',
@@ -821,7 +823,7 @@ export const en = {
   'say.importDry': 'Nothing was changed. {count} sequences would be set.',
   'say.imported': 'Set: {set}. Left as they are: {left}. Namespace: {namespace}.',
   'say.sessionEnded':
-    'Session {session} has ended. Everything that it held is free, except numbers that wait for their database.',
+    'Session {session} has ended. Everything that it held is free, except its numbers: they stay in doubt, unless their program has allowed their reuse.',
   'say.released': 'Released: {names}.',
   'say.reserved':
     'Reserved: {text} of {counter}. Session {session}, yours until {until}. Then: tranca sequence confirm {name:arg} {value:arg}{scope:options}',

@@ -123,9 +123,10 @@ export const ptBr: Readonly<Record<TextKey, string>> = {
   'option.kind': 'tipo de uma sequência nova: gapless (sem lacunas) ou fast (rápida)',
   'option.digits': 'ordem dos valores: decimal ou soma1',
   'option.width': 'dígitos de cada valor',
-  'option.utcOffset': 'fuso horário dos períodos e das faixas; uma sequência nova tem -03:00',
+  'option.utcOffset':
+    'diferença para o UTC com que períodos e faixas começam, como -03:00; uma sequência nova que os tenha precisa dela',
   'option.numberPrefix':
-    'impresso antes de cada valor; year, yy, month ou day entre chaves indica o período do número',
+    'impresso antes de cada valor; year, yy, month, day, company ou branch entre chaves indica o período, a empresa ou a filial do número',
   'option.start': 'primeiro valor de cada contador, em todos os períodos (padrão: 1)',
   'option.dismissWarnings': 'encerra os avisos de início adiantado e de programas com outras configurações',
   'option.reset': 'reinicia o contador a cada período: never (nunca), year (ano), month (mês) ou day (dia)',
@@ -424,7 +425,7 @@ export const ptBr: Readonly<Record<TextKey, string>> = {
   'sequence.startRepeats':
     'Todos os períodos começam em {start}. Para continuar depois de um número em um só período, mantenha o início em 1 e use: tranca sequence set',
   'sequence.importDefaults':
-    'As sequências novas ficam sem prefixo e com o fuso -03:00, mesmo que os programas peçam outros: {names}. Para mudar, execute antes do primeiro documento: tranca sequence configure NOME --number-prefix TEXTO --utc-offset +01:00',
+    'As sequências novas ficam sem prefixo: {names}. Se os números delas têm um, execute antes do primeiro documento: tranca sequence configure NOME --number-prefix TEXTO{namespace:options}',
   'sequence.beganAt':
     'O contador começou em {first}. O Tranca não emitiu este número e não sabe se ele está em algum documento.',
   'sequence.prefixWithoutReset':
@@ -813,7 +814,7 @@ export const ptBr: Readonly<Record<TextKey, string>> = {
   'say.authorized':
     '{counter} tem faixas autorizadas: {ranges}. Números que restam: {count}. Quando uma faixa acaba, a próxima é assumida automaticamente.',
   'say.numbersAtSite':
-    "Os números {from} a {to} de '{name}' são de {site}. Este cluster não os emite. Agora execute lá:\n  tranca sequence authorize {name:arg} {from:arg} {to:arg}{company:options}{branch:options}{namespace:options} --new-counter --valid-from {today:arg} --valid-until {forever:arg} --reason {site:arg}",
+    "Os números {from} a {to} de '{name}' são de {site}. Este cluster não os emite. Agora execute lá:\n  tranca sequence authorize {name:arg} {from:arg} {to:arg}{company:options}{branch:options}{namespace:options} --new-counter --valid-from {validFrom:arg} --valid-until {validUntil:arg} --reason {site:arg}",
   'say.numbersForSite':
     "Os números {from} a {to} de '{name}' são de {site}. Este cluster não os emite. {site} os busca em até um minuto. O ERP de lá deve esperar até que este comando, na filial, os mostre: tranca sequence ranges {name:arg}{company:options}{branch:options}{namespace:options}",
   'say.rangeCovers': 'A faixa vale só para pedidos com a empresa {company} e a filial {branch}.',
@@ -836,7 +837,7 @@ export const ptBr: Readonly<Record<TextKey, string>> = {
   'say.importDry': 'Nada foi alterado. {count} sequências seriam definidas.',
   'say.imported': 'Definidas: {set}. Mantidas como estão: {left}. Namespace: {namespace}.',
   'say.sessionEnded':
-    'A sessão {session} foi encerrada. Tudo o que ela tinha está livre, exceto os números que esperam pelo banco de dados.',
+    'A sessão {session} foi encerrada. Tudo o que ela tinha está livre, exceto os números: eles ficam em dúvida, a menos que o programa tenha permitido reutilizá-los.',
   'say.released': 'Trava liberada: {names}.',
   'say.reserved':
     'Reservado: {text} de {counter}. Sessão {session}, seu até {until}. Depois: tranca sequence confirm {name:arg} {value:arg}{scope:options}',

@@ -3,7 +3,7 @@ import type { LockOptions } from '../locks/lock.ts'
 import type { Reservation, Sequence, SequenceNumber, SequenceTerms } from './sequence.ts'
 
 /** The `document` of a number in doubt whose program has ended before it confirmed the number or rolled it back. */
-const HOLDER_LOST = 'holderLost'
+export const HOLDER_LOST = 'holderLost'
 
 export interface ChainOptions extends SequenceTerms, Pick<LockOptions, 'waitMs' | 'signal' | 'within'> {
   /**

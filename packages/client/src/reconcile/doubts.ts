@@ -1,3 +1,4 @@
+import { HOLDER_LOST } from '../numbers/chain.ts'
 import type { Gap } from './compare.ts'
 import type { Doubt } from './read-cluster.ts'
 import { DATABASE_BEHIND, type OldDoubt } from './types.ts'
@@ -28,7 +29,8 @@ export const COMMIT_UNPROVEN = 'commitUnproven'
 export function verdictOf(doubt: Doubt, isOnDocument: boolean, isComplete: boolean): OldDoubt['verdict'] {
   if (doubt.document === DATABASE_BEHIND || doubt.document === COMMIT_UNPROVEN)
     return isOnDocument ? 'confirm' : undefined
-  const isOwn = doubt.document === TRANSACTION_LOST || doubt.setAside === true
+  const isOwn =
+    doubt.document === TRANSACTION_LOST || doubt.document === HOLDER_LOST || doubt.setAside === true
   if (isOnDocument) return isOwn || doubt.database !== undefined ? 'confirm' : undefined
   return isOwn && isComplete && doubt.database === undefined ? 'rollback' : undefined
 }

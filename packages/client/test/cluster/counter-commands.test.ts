@@ -160,6 +160,20 @@ for (const [namespace, server] of Object.entries({ 'keys-pg': postgres, 'keys-ma
     })
     await t.rejects(ofMany, /duplicate/i)
     t.strictSame(await store(1, 'head', '(#)'), [7], 'also among many single draws')
+    await pool.query('CREATE TABLE long_key (a VARCHAR(99), b VARCHAR(99), nr VARCHAR(9), UNIQUE (a, b, nr))')
+    await pool.query('CREATE TABLE hashed (digest CHAR(32) UNIQUE)')
+    for (const [table, row] of Object.entries({
+      long_key: "(REPEAT('a', 99), REPEAT('b', 99), #)",
+      hashed: '(MD5(#))',
+    })) {
+      await pool.query(`INSERT INTO ${table} VALUES ${row.replace('#', "'000001'")}`)
+      // PostgreSQL does not cut its error short, so the library finds the document.
+      const isFound = server === postgres && table === 'long_key'
+      t.equal((await store(5, table, row)).length, isFound ? 4 : 0)
+      if (isFound) continue
+      t.match(shell('tranca doctor').said, new RegExp(`STOPPED.*1 counter stands.{0,60}${table}/01 000001`))
+      succeed(`tranca sequence set ${table} 1 --company 01 -n ${namespace} --reason typed`)
+    }
   })
 }
 

@@ -74,6 +74,13 @@ await trySample(t, 'connect-an-erp', guideOf, async (t, program, isOld) => {
   t.equal(shown.length, 6)
   t.strictSame(printed.trimEnd().split('\n'), shown)
   t.strictSame(await postgres.query('SELECT number FROM invoice'), [{ number: '000000001' }])
+  if (isOld) return
+  const other = here.replace("branch = '0101'", "branch = '0102'").replaceAll('471', '571')
+  t.match(
+    await run(process.execPath, '--input-type=module', '--eval', other),
+    /^invoice 0{8}1 0{8}1$/m,
+    'a second branch begins at 1',
+  )
 })
 
 const ownerOf = (manual: Manual) => blocksOf('other-calls.md', 'js', manual)[1]
@@ -96,6 +103,7 @@ await trySample(t, 'numbers-over-http', recipeOf, async (t, { table, recipe }, i
   const { postgres, http, run } = await placeOf(t, isOld)
   await postgres.query(`DROP TABLE IF EXISTS tranca_numbers, invoice;
     CREATE TABLE invoice (number text PRIMARY KEY); ${table}`)
+  const namespace = /"namespace": "(\w+)"/.exec(recipe)![1]
   const script = `
     set -e
     type uuidgen >/dev/null 2>&1 || uuidgen() { cat /proc/sys/kernel/random/uuid; }
@@ -104,7 +112,7 @@ await trySample(t, 'numbers-over-http', recipeOf, async (t, { table, recipe }, i
     store "$(reserve)"
     LATE=$(reserve)
     call -X DELETE $URL/sessions/$SESSION
-    SESSION=$(curl -fsS $URL/sessions --json '{"namespace": "erp", "client": "successor"}' | jq -r .session)
+    SESSION=$(curl -fsS $URL/sessions --json '{"namespace": "${namespace}", "client": "successor"}' | jq -r .session)
     sweep
     if store "$LATE"; then exit 9; fi
     NUMBER=$(reserve); store "$NUMBER"; settle "$NUMBER"`
@@ -114,7 +122,7 @@ await trySample(t, 'numbers-over-http', recipeOf, async (t, { table, recipe }, i
     numbers.map(({ number }) => Number(number)),
     [1, 2, 3],
   )
-  const answer = await fetch(`${http}/v1/sequences/invoices?namespace=erp&company=01`)
+  const answer = await fetch(`${http}/v1/sequences/invoices?namespace=${namespace}&company=01`)
   const { next, free, inDoubt, reserved } = (await answer.json()) as Record<string, unknown>
   t.strictSame({ next, free, inDoubt, reserved }, { next: '000000004', free: 0, inDoubt: 0, reserved: [] })
 })

@@ -126,7 +126,12 @@ const seatsOf = (holders: User[]) => ({ used: holders.length, names: holders.map
 function settledCounter() {
   const scope = { company: '', branch: '' }
   const read = async () => {
-    const counter = await admin.request({ op: 'sequence.get', namespace: 'shop', name: 'invoice', scope })
+    const counter = await admin.request({
+      op: 'sequence.get',
+      namespace: 'production',
+      name: 'invoice',
+      scope,
+    })
     return counter.reserved.length + counter.inDoubt === 0 && counter
   }
   return until('all numbers are settled', read, { timeoutMs: 60_000 })

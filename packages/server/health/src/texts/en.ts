@@ -314,7 +314,7 @@ export const en = {
   periodBeganLate:
     "{name} began after {to}, perhaps because a program sent the largest number of an earlier period as its seed. Let it go on. If no document of {period} has {from} to {to}, make them a gap: tranca sequence declare {sequence:arg} {from:arg} {to:arg}{scope:options} --reason 'left out when the period began' ; if documents have them: tranca sequence configure {sequence:arg} --dismiss-warnings{namespace:options}",
   prefixIgnored:
-    "The program {client} asks for the prefix '{want}', but {name} has '{have}' and keeps it. If the program is right: tranca sequence configure {sequence:arg} --number-prefix {want:arg}{namespace:options} ; if the sequence is right: tranca sequence configure {sequence:arg} --dismiss-warnings{namespace:options}",
+    "The program {client} asks for the prefix '{want}', but {name} has '{have}' and keeps it. If the program is right: tranca sequence configure {sequence:arg} --number-prefix {want:arg}{namespace:options} ; if each company or branch has its own prefix, put the word company or branch in braces there; if the sequence is right: tranca sequence configure {sequence:arg} --dismiss-warnings{namespace:options}",
   startIgnored:
     "The program {client} asks for the start '{want}', but {name} has '{have}' and keeps it. If the program is right: tranca sequence configure {sequence:arg} --start {want:arg}{namespace:options} ; if the sequence is right: tranca sequence configure {sequence:arg} --dismiss-warnings{namespace:options}",
   offsetIgnored:

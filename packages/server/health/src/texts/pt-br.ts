@@ -313,7 +313,7 @@ export const ptBr: Readonly<Record<keyof typeof en, string>> = {
   periodBeganLate:
     "{name} começou depois de {to}, talvez porque um programa enviou como semente o maior número de um período anterior. Deixe o contador continuar. Se nenhum documento de {period} tem os números de {from} a {to}, registre a lacuna: tranca sequence declare {sequence:arg} {from:arg} {to:arg}{scope:options} --reason 'pulados na virada do período' ; se há documentos com eles: tranca sequence configure {sequence:arg} --dismiss-warnings{namespace:options}",
   prefixIgnored:
-    "O programa {client} pede o prefixo '{want}', mas {name} tem '{have}' e continua assim. Se o programa está certo: tranca sequence configure {sequence:arg} --number-prefix {want:arg}{namespace:options} ; se a sequência está certa: tranca sequence configure {sequence:arg} --dismiss-warnings{namespace:options}",
+    "O programa {client} pede o prefixo '{want}', mas {name} tem '{have}' e continua assim. Se o programa está certo: tranca sequence configure {sequence:arg} --number-prefix {want:arg}{namespace:options} ; se cada empresa ou filial tem o seu prefixo, ponha nele a palavra company ou branch entre chaves; se a sequência está certa: tranca sequence configure {sequence:arg} --dismiss-warnings{namespace:options}",
   startIgnored:
     "O programa {client} pede o início '{want}', mas {name} tem '{have}' e continua assim. Se o programa está certo: tranca sequence configure {sequence:arg} --start {want:arg}{namespace:options} ; se a sequência está certa: tranca sequence configure {sequence:arg} --dismiss-warnings{namespace:options}",
   offsetIgnored:

@@ -33,7 +33,7 @@ export const sequenceAuthorize: SessionCommand<'sequence.authorize', CounterLook
       emergencies.checkDatabase(name, place.sequenceKey, undefined) ??
       checkReason(reason) ??
       checkRanges(ranges, width) ??
-      (ranges.some(({ site }) => site === undefined) ? checkOffset(place.spec) : undefined)
+      (ranges.some(hasDates) ? checkOffset(place.spec) : undefined)
     return bad ?? checkHandedOver(before, ranges, place.counter?.last) ?? place
   },
 
@@ -71,6 +71,11 @@ function rangesAt(
 }
 
 type Ranges = RequestOf<'sequence.authorize'>['ranges']
+
+/** Returns false for a range that is always valid, as those that a center gives to its sites usually are. */
+function hasDates({ validFrom, validUntil }: Ranges[number]): boolean {
+  return validFrom !== '0000-01-01' || validUntil !== '9999-12-31'
+}
 
 function checkRanges(ranges: Ranges, width: number): Refusal | undefined {
   if (ranges.length > RANGES_MAX)

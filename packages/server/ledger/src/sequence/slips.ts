@@ -82,7 +82,11 @@ function checkPrefixOfDraw(
   return invalid(
     'spec.prefix',
     want,
-    expect('prefixOfSequence', { prefix: sequence.spec.prefix, name: nameOf(sequence.key) }),
+    expect('prefixOfSequence', {
+      prefix: sequence.spec.prefix,
+      name: nameOf(sequence.key),
+      namespace: namespaceOf(sequence.key),
+    }),
   )
 }
 
@@ -103,8 +107,13 @@ export function isSeedLate(
   )
 }
 
-export function lateSeed({ counter }: CounterLookup, { name, seedIfAbsent: seed }: Draw): Refusal {
-  return invalid('seedIfAbsent', seed, expect('seedInTime', { last: counter!.last, name, seed: seed! }))
+export function lateSeed(place: CounterLookup, { name, seedIfAbsent: seed }: Draw): Refusal {
+  const counter = { namespace: namespaceOf(place.sequenceKey), name, ...scopeOf(place) }
+  return invalid(
+    'seedIfAbsent',
+    seed,
+    expect('seedInTime', { ...counter, last: place.counter!.last, seed: seed! }),
+  )
 }
 
 /** Returns false if the counter has begun at the sequence's start, and all of its numbers have come back. */

@@ -150,6 +150,11 @@ export function GapDialog({
   )
 }
 
+/** Describes the `document` of a number in doubt: its key, or the cluster's mark for a program that has ended. */
+export function documentText(document: string, words: { holderLost: string; settleDocument: (key: string) => string }): string {
+  return document === 'holderLost' ? words.holderLost : words.settleDocument(document)
+}
+
 /** Says how a number in doubt has ended. */
 export function SettleDialog({ doubt, onClose }: { doubt: Doubt; onClose: () => void }) {
   const { texts, server } = useMonitor()
@@ -176,7 +181,7 @@ export function SettleDialog({ doubt, onClose }: { doubt: Doubt; onClose: () => 
   return (
     <Dialog
       title={words.settleTitle(shown)}
-      sub={`${placeOf(doubt, words)}. ${document === '' ? words.settleSub : words.settleDocument(document)}`}
+      sub={`${placeOf(doubt, words)}. ${document === '' ? words.settleSub : documentText(document, words)}`}
       fieldsFirst
       will={
         end === ''

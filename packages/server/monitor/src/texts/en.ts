@@ -727,6 +727,7 @@ export const en: Texts = {
     settle: 'Settle',
     settleTitle: (value) => `What happened to document ${value}?`,
     settleSub: 'It has left, and nobody has said whether it was accepted.',
+    holderLost: 'Its program ended before it said whether a document has the number.',
     settleDocument: (document) => `Key: ${document}`,
     later: 'Leave it in doubt',
     found: 'Is the document in the ERP or at the tax authority?',

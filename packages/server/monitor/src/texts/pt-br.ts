@@ -755,6 +755,7 @@ export const ptBr = {
     settle: 'Resolver',
     settleTitle: (value: string) => `Como terminou o documento ${value}?`,
     settleSub: 'Ele saiu, e ninguém disse se foi aceito.',
+    holderLost: 'O programa terminou antes de dizer se um documento tem o número.',
     settleDocument: (document: string) => `Chave: ${document}`,
     later: 'Deixar em dúvida',
     found: 'O documento está no ERP ou na Sefaz?',

@@ -70,7 +70,7 @@ export const causesPtBr: Readonly<Record<keyof typeof causesEn, string>> = {
     "'{name}': a autorização venceu (último número: {last}). Acrescente a próxima faixa: tranca sequence authorize",
   'cause.badFiling': "A inutilização da lacuna {gap} está em '{is}'; não pode passar para '{wanted}'.",
   'cause.chainOpen':
-    "'{name}' é encadeada, e o documento {value} de {client} ainda não foi confirmado (id {id}). Confirme-o com o hash ou devolva o número.",
+    "'{name}' é encadeada, e o documento {value} de {client} ainda não foi confirmado (id {id}). Se esse programa terminou, procure o documento. Se ele está gravado: tranca sequence confirm {name:arg} {value:arg} --id {id:arg} --hash HASH{scope:options} ; se não está: tranca sequence rollback {name:arg} {value:arg} --id {id:arg}{scope:options} --evidence TEXTO",
   'cause.needsHash': "'{name}' é encadeada: confirme o número com --id e --hash.",
   'cause.reportTooLong': "O relatório de '{name}' é longo demais ({length} caracteres). Peça um período.",
   'cause.notHeld': "Ninguém está com '{name}'. Confira o nome e o namespace (--namespace).",

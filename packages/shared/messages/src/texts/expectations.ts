@@ -104,9 +104,9 @@ const en = {
   sameSpelling:
     'the spelling that is in use ({names}). If you mean a further counter, pass a seed with its first draw; zero begins at the start',
   prefixOfSequence:
-    "the prefix of the sequence, '{prefix}'. To change it, or to add the placeholder for the company or branch, run: tranca sequence configure {name} --number-prefix PREFIX",
+    "the prefix of the sequence, '{prefix}'. To change it, or to add the placeholder for the company or branch, run: tranca sequence configure {name:arg} --number-prefix PREFIX{namespace:options}",
   seedInTime:
-    'at most {last}, because this counter has begun without a seed. Look for numbers that are on two documents, and then run: tranca sequence set {name} {seed}',
+    'at most {last}, because this counter has begun without a seed. Look for numbers that are on two documents, and then run: tranca sequence set {name:arg} {seed}{company:options}{branch:options}{period:options}{namespace:options} --reason seed',
   statedOffset:
     'the offset from UTC at which periods and authorized ranges begin, such as utcOffsetMinutes: -180 for Brasília, or --utc-offset -03:00',
   placeholderOnce: 'the company and the branch at most once each',
@@ -285,9 +285,9 @@ const ptBr = {
   sameSpelling:
     'a grafia que está em uso ({names}). Se você quer mais um contador, passe uma semente no primeiro número dele; zero começa no início',
   prefixOfSequence:
-    "o prefixo da sequência, '{prefix}'. Para mudá-lo, ou incluir o marcador da empresa ou da filial, execute: tranca sequence configure {name} --number-prefix PREFIXO",
+    "o prefixo da sequência, '{prefix}'. Para mudá-lo, ou incluir o marcador da empresa ou da filial, execute: tranca sequence configure {name:arg} --number-prefix PREFIXO{namespace:options}",
   seedInTime:
-    'no máximo {last}, porque este contador começou sem semente. Procure números que estejam em dois documentos, e depois execute: tranca sequence set {name} {seed}',
+    'no máximo {last}, porque este contador começou sem semente. Procure números que estejam em dois documentos, e depois execute: tranca sequence set {name:arg} {seed}{company:options}{branch:options}{period:options}{namespace:options} --reason seed',
   statedOffset:
     'a diferença para o UTC com que os períodos e as faixas autorizadas começam, como utcOffsetMinutes: -180 para Brasília, ou --utc-offset -03:00',
   placeholderOnce: 'a empresa e a filial no máximo uma vez cada',

@@ -7,7 +7,7 @@ import type { OpenRow } from '../../api/numbers.ts'
 import type { Gap } from '../../server/names.ts'
 import { useMonitor } from '../context.ts'
 import { counterName } from '../counter-scope.ts'
-import { FileDialog, GapDialog, SettleDialog, useOwner } from '../numbering-actions.tsx'
+import { documentText, FileDialog, GapDialog, SettleDialog, useOwner } from '../numbering-actions.tsx'
 import { DeclarationDialog } from './declaration-dialog.tsx'
 import { RoleButton } from './role-button.tsx'
 import type { Settling } from './use-settlement.ts'
@@ -74,7 +74,7 @@ export function OpenItem({ row, onDialog, settling }: Props & { settling: Settli
     >
       <p>
         {words.inDoubt(format.moment(sinceMs, nowMs()), `${owner}, ${client}`)}{' '}
-        {document !== '' && texts.numbering.settleDocument(document)}
+        {document !== '' && documentText(document, texts.numbering)}
       </p>
     </Item>
   )
