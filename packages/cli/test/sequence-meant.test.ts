@@ -34,13 +34,13 @@ function table(text: string): string {
 
 await t.test('a command does not begin the namespace production beside that of the ERP', async (t) => {
   await succeed('lock acquire first-day')
-  await succeed('sequence set nf 7 --width 6 --reason old -n odoo')
+  await succeed('sequence set nf 000007 --width 6 --reason old -n odoo')
   for (const line of [
     'lock acquire month-end',
     'lock run month-end --skip-if-held',
     'sequence next ticket --kind fast',
     'sequence reserve nf --width 6',
-    'sequence set nf 9 --width 6 --reason old',
+    'sequence set nf 000009 --width 6 --reason old',
     'sequence configure nf --width 6',
     'sequence authorize nf 000001 000009 --site north --reason new',
     `sequence import ${table('name,last\nnf,48211\n')} --yes --reason old`,
@@ -67,10 +67,10 @@ await t.test('a command does not begin the namespace production beside that of t
 
 await t.test('a counter that does not exist is refused, with those that do', async (t) => {
   t.match(
-    await succeed(`sequence set nf 4147 --width 6 ${PLACE} --reason old`),
+    await succeed(`sequence set nf 004147 --width 6 ${PLACE} --reason old`),
     "'nf' (company 01, branch 0101)",
   )
-  await succeed('sequence set nf2 1 --width 6 --reason old')
+  await succeed('sequence set nf2 000001 --width 6 --reason old')
   await succeed(`sequence next fast --kind fast ${PLACE}`)
   const before = await succeed('sequence list -o json')
   for (const place of ['', ' --company 01', ' --company 1 --branch 0101', ' --company 01 --branch 0110'])

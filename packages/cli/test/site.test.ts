@@ -167,8 +167,9 @@ await t.test('units for a site', async (t) => {
     await draw(erp)
     const wrong = ['sequence', 'authorize', 'bill', '500', '600', '--site', 'curitiba', '--company', '01']
     const { stderr } = await tranca([...wrong, '--reason', 'new'], center.here)
-    t.match(stderr, 'tranca sequence authorize bill 500 600 --site curitiba --company 01 --branch 0101')
-    t.match(stderr, "only draws with company '01' and branch ''")
+    t.match(stderr, 'has these counters:\n  --company 01 --branch 0101')
+    const meant = await tranca([...wrong, '--branch', '', '--reason', 'new'], center.here)
+    t.match(meant.stderr, "only draws with company '01' and branch ''")
     t.strictSame(await found(center.here), [])
     t.equal(await draw(session), '001')
     const [atSite] = await found(site.here)
@@ -190,7 +191,7 @@ await t.test('units for a site', async (t) => {
     t.strictSame([await draw(session), await draw(erp)], ['500', '003'])
     const mistyped = ['sequence', 'authorize', 'bill', '700', '800', '--site', 'curitba', '--reason', 'new']
     t.match(
-      (await tranca(mistyped, center.here)).stderr,
+      (await tranca([...mistyped, '--company', '01', '--branch', ''], center.here)).stderr,
       'curitba is not a site of this center, which has curitiba',
     )
     t.strictSame(await found(center.here), [])
