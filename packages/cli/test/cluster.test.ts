@@ -292,7 +292,10 @@ await t.test('an administrator authorizes ranges, limits jumps and takes one bac
   )
   const site = ['--site', 'curitiba', ...why]
   const given = await tranca(['sequence', 'authorize', 'folio', '500', '600', ...site], here)
-  t.match(given.stderr, /does not issue them.*\n {2}tranca sequence authorize folio 500 600 --new-counter --valid-from/s)
+  t.match(
+    given.stderr,
+    /does not issue them.*\n {2}tranca sequence authorize folio 500 600 --new-counter --valid-from/s,
+  )
   t.match(await trancaJson(['sequence', 'ranges', 'folio'], here), [
     {},
     {},
@@ -307,7 +310,7 @@ await t.test('a number in doubt is settled by whoever knows, also without its id
   await tranca(['sequence', 'reserve', 'sent', '--width', '2', '--number-prefix', 'S'], here)
   const first = await number('depart')
   t.match(first.stderr, /is in doubt/)
-  t.match((await number('depart')).stderr, /01 is in doubt/, 'once more')
+  t.match((await number('depart')).stderr, /01 of 'sent' .* is in doubt/, 'once more')
   t.match(await number('rollback'), { code: 1, stderr: /was sent/ })
   const printed = ['sequence', 'rollback', 'sent', 'S01', '--evidence', 'rejected: 539']
   t.equal((await tranca(printed, here)).code, 0, 'as it is printed')
@@ -318,7 +321,10 @@ await t.test('fast numbers come in blocks; companies and periods count apart', a
   const fast = ['--kind', 'fast', '--width', '4']
   t.equal((await tranca(['sequence', 'next', 'tickets', ...fast], here)).stdout, '0001\n')
   t.equal((await tranca(['sequence', 'next', 'tickets', '--count', '10'], here)).stdout, '0002 0011\n')
-  t.equal((await tranca(['sequence', 'next', 'tickets', '--company', '02', '--new-counter'], here)).stdout, '0001\n')
+  t.equal(
+    (await tranca(['sequence', 'next', 'tickets', '--company', '02', '--new-counter'], here)).stdout,
+    '0001\n',
+  )
   const year = await trancaJson<{ period: string }>(
     ['sequence', 'next', 'yearly', ...fast, '--reset', 'year', '--utc-offset', '-03:00'],
     here,
@@ -333,10 +339,10 @@ await t.test('fast numbers come in blocks; companies and periods count apart', a
 })
 
 await t.test(
-  'a reservation that was not confirmed in time is refused, and its number goes to the next one',
+  'with --reuse, a reservation that was not confirmed in time is refused, and its number goes to the next one',
   async (t) => {
     const reserved = await trancaJson<{ value: string }>(
-      ['sequence', 'reserve', 'late', '--kind', 'gapless', '--width', '3', '--ttl', '2s'],
+      ['sequence', 'reserve', 'late', '--kind', 'gapless', '--width', '3', '--ttl', '2s', '--reuse'],
       here,
     )
     await until('the number is free again', async () => {

@@ -74,7 +74,7 @@ await t.test('both languages have the same examples', async (t) => {
 
 /** The commands of a page for administrators, in the order of the page. Those of `root` belong to machines. */
 function commandsOf(page: string): string[] {
-  const text = readFileSync(join(docs, page), 'utf8')
+  const text = readFileSync(join(docs, page), 'utf8').replace(/\\\n\s*/g, '')
   const blocks = [...text.matchAll(/```console\n(.*?)```/gs)].map(([, block]) => block!)
   return blocks.flatMap((block) => [...block.matchAll(/^\$ tranca (.*)$/gm)].map(([, line]) => line!))
 }

@@ -84,6 +84,7 @@ const moreLines = [
   'lock downgrade own',
   'license borrow 4000 ana --until 2999-01-01',
   'license rules --set rules.json',
+  'sequence report nf --out report.json',
   'init --dir new --cluster erp --members n1=127.0.0.1',
   'init --start --dir started --cluster erp --members n1=127.0.0.1',
   'site run --once --center 127.0.0.1:1',

@@ -170,7 +170,20 @@ await t.test(
 
 await t.test('a placeholder that is nearly right gets a warning', async (t) => {
   const configure = async (prefix: string) =>
-    (await inErp('configure', 'pv', '--kind', 'fast', '--reset', 'year', '--utc-offset', '-03:00', '--number-prefix', prefix)).stderr
+    (
+      await inErp(
+        'configure',
+        'pv',
+        '--kind',
+        'fast',
+        '--reset',
+        'year',
+        '--utc-offset',
+        '-03:00',
+        '--number-prefix',
+        prefix,
+      )
+    ).stderr
   t.match(await configure('PV/{YEAR}/'), "'{YEAR}' in the prefix is printed as it is")
   t.match(await configure('PV/%(year)s/'), "'%(year)s' in the prefix")
   t.notMatch(await configure('PV/{year}/'), 'printed as it is')

@@ -62,7 +62,7 @@ await t.test('many lines share a connection, and show progress', async (t) => {
     hook.disable()
     t.equal(
       stderr.replace(/^New sequences .*\n/m, ''),
-      'Comparing 5500 lines with the cluster ...\nSet 5000 of 5500 ...\nSet: 5500. Left as they are: 0. Namespace: production.\n',
+      'Comparing 5500 lines with the cluster ...\nSet 5000 of 5500 ...\nSet: 5500. Left as they are: 0. Namespace: many.\n',
     )
     // The client connects again when a busy leader is silent for a moment.
     t.ok(connections >= 1 && connections < count / 100, `${connections} connections`)
@@ -136,7 +136,18 @@ await t.test('configure changes only what is named, and the history has it', asy
 })
 
 await t.test('a range that is corrected keeps its prefix and attachment', async (t) => {
-  const range = ['sequence', 'authorize', 'folio', '001', '100', '--valid-from', '2026-01-01', ...why]
+  const range = [
+    'sequence',
+    'authorize',
+    'folio',
+    '001',
+    '100',
+    '--valid-from',
+    '2026-01-01',
+    '--utc-offset',
+    '-03:00',
+    ...why,
+  ]
   await askJson(...range, '--valid-until', '2098-12-31', '--number-prefix', 'B', '--attachment', 'res. 18764')
   await askJson(...range, '--valid-until', '2099-12-31')
   const [found] = await askJson<Record<string, string>[]>('sequence', 'ranges', 'folio')

@@ -139,7 +139,7 @@ await t.test('a number whose time has ended is in doubt, unless the script allow
     async () => (await stateOf(1)) === 'inDoubt' && (await stateOf(2)) === 'free',
   )
   t.match(await succeed('sequence list --in-doubt'), 'its program ended')
-  await succeed(`sequence confirm slow 1 ${PLACE}`)
+  await succeed('sequence confirm slow 1')
   t.equal(await stateOf(1), 'confirmed')
   t.equal((await ask(`sequence confirm slow 2 ${PLACE}`)).code, exitCodes.refused)
 })

@@ -42,6 +42,7 @@ export async function counterMeant(
   if (need === 'creates') await refuseUnnamedNamespace(context)
   const { namespace } = context
   const asked = scopeOf(options)
+  const isNew = options.newCounter === true || PLACE.some((part) => options[part] === '')
   return context.withAdmin(async (admin) => {
     const found = await findSequence(admin, namespace, name, asked)
     if (found === undefined) return { period: '', ...asked }
@@ -55,7 +56,7 @@ export async function counterMeant(
     )
     const lacksPeriod = need === 'issued' && options.period === undefined && scope.period !== ''
     if (counters.length === 0 || (fitting.length > 0 && !lacksPeriod)) return scope
-    const flags = need === 'creates' ? flagsToCreate(options, counters) : undefined
+    const flags = need === 'creates' ? flagsToCreate(options, counters, isNew) : undefined
     if (flags?.length === 0) return scope
     const { ranges } = await admin.request({ op: 'sequence.ranges', namespace, name, scope })
     if (ranges.length > 0) return scope
@@ -84,12 +85,12 @@ async function countersOf(reader: Reader, namespace: string, name: string): Prom
 }
 
 /** Returns the options that the command lacks to begin a counter beside these. */
-function flagsToCreate(options: ScopeOptions, counters: readonly Scope[]): string[] {
+function flagsToCreate(options: ScopeOptions, counters: readonly Scope[], isNew: boolean): string[] {
   const omitted = PLACE.filter(
     (part) => options[part] === undefined && counters.every((one) => one[part] !== ''),
   )
   if (omitted.length > 0) return omitted.map((part) => `--${part} ${shellWord('')}`)
-  return options.newCounter || PLACE.some((part) => options[part] === '') ? [] : ['--new-counter']
+  return isNew ? [] : ['--new-counter']
 }
 
 function unknownCounter(

@@ -1,5 +1,6 @@
 import { RefusedError, TrancaError } from '@tranca/client'
 import { namespacesInsteadOfDefault, type Reader } from '@tranca/client/internal'
+import { isDrillNamespace } from '@tranca/messages/internal'
 import { findSequence, listNamespaces } from '@tranca/settlement'
 import { printable } from '@tranca/tool'
 import type { Context } from '../context.ts'
@@ -28,7 +29,10 @@ export async function withOtherNamespaces(context: Context, error: unknown): Pro
 export async function refuseUnnamedNamespace(context: Context, signal?: AbortSignal): Promise<void> {
   if (context.isNamespaceChosen) return
   const elsewhere = await context.withAdmin((admin) =>
-    namespacesInsteadOfDefault({ request: (request) => admin.request(request, { signal }) }),
+    namespacesInsteadOfDefault(
+      { request: (request) => admin.request(request, { signal }) },
+      isDrillNamespace,
+    ),
   )
   if (elsewhere.length === 0) return
   const detail = { here: context.namespace, elsewhere: elsewhere.join(', '), namespace: elsewhere[0] }

@@ -274,7 +274,9 @@ await t.test(
 )
 
 await t.test('the command line shows and reads a prefix with a period', async (t) => {
-  succeed("tranca sequence configure inv --kind fast --width 5 --reset year --utc-offset -03:00 --number-prefix 'INV/{year}/'")
+  succeed(
+    "tranca sequence configure inv --kind fast --width 5 --reset year --utc-offset -03:00 --number-prefix 'INV/{year}/'",
+  )
   t.equal(succeed('tranca sequence next inv --period 2025'), 'INV/2025/00001\n')
   t.match(succeed('tranca sequence list --prefix inv'), 'INV/2025/00002')
   t.match(succeed('tranca sequence lookup inv INV/2025/00001 --period 2025'), /(?<!not )issued/)
@@ -284,7 +286,9 @@ await t.test('the command line shows and reads a prefix with a period', async (t
 })
 
 await t.test('a short year is told from the earlier prefixes of its sequence', async (t) => {
-  succeed("tranca sequence configure short --kind fast --width 5 --reset year --utc-offset -03:00 --number-prefix 'F{yy}'")
+  succeed(
+    "tranca sequence configure short --kind fast --width 5 --reset year --utc-offset -03:00 --number-prefix 'F{yy}'",
+  )
   const drawn = [1, 2, 3].map(() => succeed('tranca sequence next short --period 2025'))
   t.equal(drawn[2], 'F2500003\n')
   t.match(shell('tranca sequence lookup short F2500001 --period 2024').said, 'Add: --period 2025')

@@ -14,6 +14,7 @@ import {
 } from '@tranca/client/internal'
 import { badField, type Exchange, HttpError } from '@tranca/http'
 import { expect } from '@tranca/messages'
+import { isDrillNamespace } from '@tranca/messages/internal'
 import { type Cause, type FieldNode, ledgerCauses, type OperationName, operations } from '@tranca/protocol'
 import type { Caller } from '../callers/caller.ts'
 import type { Emergency } from '../emergency/emergency.ts'
@@ -287,9 +288,12 @@ async function oneShot(
   }
   if (asked.namespace === undefined && USES_NAMES.test(asked.op)) {
     const { signal } = exchange
-    const elsewhere = await namespacesInsteadOfDefault({
-      request: (request) => caller.admin.request(request, { signal }),
-    })
+    const elsewhere = await namespacesInsteadOfDefault(
+      {
+        request: (request) => caller.admin.request(request, { signal }),
+      },
+      isDrillNamespace,
+    )
     if (elsewhere.length > 0)
       throw badField('namespace', undefined, expect('namespaceOfErp', { names: elsewhere.join(', ') }))
   }

@@ -36,7 +36,7 @@ interface Check {
 class Trial {
   readonly work = mkdtempSync(join(tmpdir(), 'tranca-install-'))
   readonly release: string
-  #cluster: Promise<DevCluster> | undefined
+  #installed: Promise<Project> | undefined
 
   constructor(release: string | undefined) {
     this.release = resolve(release ?? join(this.work, 'release'))
@@ -46,21 +46,22 @@ class Trial {
     return newProject(this.work, this.release)
   }
 
-  /** One `tranca dev` from the tarball serves all examples. */
-  cluster(): Promise<DevCluster> {
-    this.#cluster ??= (async () => {
+  /** Starts an empty `tranca dev` from the tarball. Each example needs its own, because all draw the first invoice. */
+  async newCluster(): Promise<DevCluster> {
+    this.#installed ??= (async () => {
       const project = this.newProject()
       await shell(project, `npm install ./tranca-${versionOf(home)}.tgz`)
-      return startDev(project, ['--hardlock', 'soft'])
+      return project
     })()
-    return this.#cluster
+    return startDev(await this.#installed, [
+      '--hardlock',
+      'soft',
+      '--dir',
+      mkdtempSync(join(this.work, 'dev-')),
+    ])
   }
 
-  async close(): Promise<void> {
-    await this.#cluster?.then(
-      ({ close }) => close(),
-      () => undefined,
-    )
+  close(): void {
     rmSync(this.work, { recursive: true, force: true })
   }
 }
@@ -76,7 +77,7 @@ async function follow({ commands }: Recipe, trial: Trial): Promise<void> {
           project,
           line.replace('file:///path/to/tranca', () => `'${pathToFileURL(home).href}'`),
         )
-      : runProgram(project, line, program, await trial.cluster()))
+      : runProgram(project, line, program, trial))
     const missing = missingLine({ output }, printed)
     if (missing !== undefined) throw new Error(`${line}\nexpected: ${missing}\nprinted:\n${printed}`)
   }
@@ -88,13 +89,14 @@ async function follow({ commands }: Recipe, trial: Trial): Promise<void> {
   if (has(/^npm install .*tranca-client-/)) await compileAgainstClient(project, home)
 }
 
-/** Runs an example with an empty database. Only its ports are changed. */
+/** Runs an example with an empty database and cluster. Only its ports are changed. */
 async function runProgram(
   project: Project,
   line: string,
   { file, text }: { file: string; text: string },
-  { addresses, http }: DevCluster,
+  trial: Trial,
 ): Promise<string> {
+  const { addresses, http, close } = await trial.newCluster()
   const postgres = await Postgres.open()
   try {
     await postgres.query('CREATE DATABASE erp')
@@ -112,7 +114,7 @@ async function runProgram(
     }
     return await shell({ ...project, env: { ...project.env, ...postgres.env, ...database } }, line)
   } finally {
-    await postgres.close()
+    await Promise.all([postgres.close(), close()])
   }
 }
 
@@ -182,7 +184,7 @@ await runTool({
       console.log(`${checks.length - failures} passed, ${failures} failed`)
       return failures === 0 ? 0 : 1
     } finally {
-      await trial.close()
+      trial.close()
     }
   },
 })
