@@ -1,3 +1,4 @@
+import { HOLDER_LOST } from '@tranca/client/internal'
 import type { Command } from 'commander'
 import { type Kit, leaf } from '../command-kit.ts'
 import type { Context } from '../context.ts'
@@ -5,11 +6,14 @@ import { DetachableSession } from '../detached.ts'
 import { formatMoment, parseDuration } from '../durations.ts'
 import { CliError, complaint } from '../errors.ts'
 import { type DetachedSession, forget, type HeldThing, mustRemember, readSessions } from '../state-file.ts'
+import { counterMeant, counterText, type Scope } from './sequence-counter.ts'
 import { type ByIdOptions, settleById } from './sequence-doubt.ts'
 import {
   type DefinitionOptions,
   definitionOf,
   definitionOptions,
+  newCounterOption,
+  omittedOf,
   type ScopeOptions,
   scopeOf,
   scopeOptions,
@@ -19,7 +23,8 @@ import { valueMeant } from './sequence-value.ts'
 
 type Reserved = DetachedSession & { readonly held: Extract<HeldThing, { kind: 'reservation' }> }
 
-type ReserveOptions = ScopeOptions & DefinitionOptions & { readonly ttl?: string; readonly owner?: string }
+type ReserveOptions = ScopeOptions &
+  DefinitionOptions & { readonly ttl?: string; readonly owner?: string; readonly reuse?: boolean }
 
 /** `sequence reserve`, and the later calls that send the number away, confirm it or roll it back. */
 export function addReservations(kit: Kit, sequence: Command): void {
@@ -33,7 +38,9 @@ export function addReservations(kit: Kit, sequence: Command): void {
       options: [
         ['--ttl <duration>', 'option.ttl', '60s'],
         ['--owner <name>', 'option.owner'],
+        ['--reuse', 'option.reuseNumber'],
         ...scopeOptions,
+        newCounterOption,
         ...definitionOptions,
       ],
       shared: 'sessions',
@@ -67,18 +74,26 @@ export function addReservations(kit: Kit, sequence: Command): void {
     },
     async (context, options: ScopeOptions & { readonly document?: string }, name: string, value: string) => {
       const { document } = options
-      const id = await endOrDoubt(context, 'depart', options, name, value)
-      if (id === undefined) return
-      if (document !== undefined) {
+      const doubt = await endOrDoubt(context, 'depart', options, name, value)
+      if (doubt === undefined) return
+      const { id, scope, isLost } = doubt
+      if (document !== undefined || isLost) {
         const { owner, timeoutMs: deadlineMs } = context
-        const meant = await valueMeant(context, options, name, value)
-        const number = { owner, name, scope: scopeOf(options), value: meant, id }
+        const meant = await valueMeant(context, scope, name, value)
+        const number = { owner, name, scope, value: meant, id }
         await context.withSession((session) =>
-          session.request({ op: 'sequence.depart', ...number, document }, { deadlineMs }),
+          session.request({ op: 'sequence.depart', ...number, document: document ?? '' }, { deadlineMs }),
         )
       }
-      context.out.data({ name, value, id }, () => {
-        context.out.say('say.departed', { text: value, name, value, id })
+      context.out.data({ name, scope, value, id }, () => {
+        context.out.say('say.departed', {
+          ...scope,
+          text: value,
+          counter: counterText(context, name, scope),
+          name,
+          value,
+          id,
+        })
       })
     },
   )
@@ -111,8 +126,10 @@ export function addReservations(kit: Kit, sequence: Command): void {
       async (context, options: ByIdOptions, name: string, value: string) => {
         if (options.hash !== undefined && options.id === undefined)
           throw complaint('onlyWith', { flag: '--hash', other: '--id' })
-        const id = options.id ?? (await endOrDoubt(context, verb, options, name, value))
-        if (id !== undefined) await settleById(context, verb, { ...options, id: String(id) }, name, value)
+        if (options.id !== undefined) return settleById(context, verb, options, name, value)
+        const doubt = await endOrDoubt(context, verb, options, name, value)
+        if (doubt !== undefined)
+          await settleById(context, verb, { ...options, ...doubt.scope, id: String(doubt.id) }, name, value)
       },
     )
   }
@@ -123,12 +140,24 @@ async function reserve(context: Context, options: ReserveOptions, name: string):
   const ttlMs = parseDuration(options.ttl ?? '60s')
   const owner = options.owner ?? context.owner
   const scope = scopeOf(options)
-  const definition = definitionOf(options, 'gapless')
+  const definition = definitionOf(context, options, 'gapless')
   warnOfDefinition(context, options)
   await mustRemember(context.sessionFile, io.now())
+  await counterMeant(context, options, name, 'creates')
   const opened = await DetachableSession.open(context, ttlMs)
   const { session: left, result: reissued } = await opened.leaveWith(context, async () => {
-    const got = await opened.request({ op: 'sequence.reserve', owner, name, scope, ...definition }, timeoutMs)
+    const got = await opened.request(
+      {
+        op: 'sequence.reserve',
+        owner,
+        name,
+        scope,
+        ...definition,
+        omitted: omittedOf(options),
+        doubts: options.reuse !== true,
+      },
+      timeoutMs,
+    )
     const { company, branch } = scope
     const { value, period } = got
     const text = got.prefix + value
@@ -139,9 +168,10 @@ async function reserve(context: Context, options: ReserveOptions, name: string):
   if (held.kind !== 'reservation') return
   const { value, text, period } = held
   const until = formatMoment(untilMs)
-  out.data({ name, value, text, period, session, owner, untilMs, reissued }, () => {
+  const named = { ...scope, period }
+  out.data({ name, scope: named, value, text, period, session, owner, untilMs, reissued }, () => {
     out.line(text)
-    out.say('say.reserved', { text, session, until, name, value })
+    out.say('say.reserved', { text, counter: counterText(context, name, named), session, until, name, value })
     if (reissued) out.say('say.reissued')
   })
 }
@@ -149,7 +179,7 @@ async function reserve(context: Context, options: ReserveOptions, name: string):
 /**
  * Ends a number that a session of this file has. A number in doubt belongs to no session.
  *
- * @returns the id of a number in doubt, which is left to the caller; undefined if all is done
+ * @returns the id and counter of a number in doubt, which is left to the caller; undefined if all is done
  */
 async function endOrDoubt(
   context: Context,
@@ -157,22 +187,31 @@ async function endOrDoubt(
   options: ScopeOptions & { readonly document?: string },
   name: string,
   value: string,
-): Promise<number | undefined> {
+): Promise<{ readonly id: number; readonly scope: Scope; readonly isLost: boolean } | undefined> {
   try {
     await end(context, verb, options, name, value)
     return undefined
   } catch (error) {
-    if (!(error instanceof CliError && error.code === 'NOTHING_HELD')) throw error
+    if (!(error instanceof CliError && ['NOTHING_HELD', 'reservationLost'].includes(error.code))) throw error
+    const lost = error.detail as { readonly scope?: Scope; readonly session?: number }
     const { namespace } = context
-    const meant = await valueMeant(context, options, name, value)
-    const asked = { op: 'sequence.lookup', namespace, name, scope: scopeOf(options), value: meant } as const
+    const scope = lost.scope ?? (await counterMeant(context, options, name, 'issued'))
+    const meant = await valueMeant(context, scope, name, value)
+    const asked = { op: 'sequence.lookup', namespace, name, scope, value: meant } as const
     // A refusal says less than the first error.
     const found = await context.ask(asked).catch(() => undefined)
-    if (found?.state === 'inDoubt' && found.id !== undefined) return found.id
-    if (found === undefined || found.state === 'reserved') throw error
+    const isOwn = lost.session === undefined || lost.session === found?.session
+    if (found?.state === 'inDoubt' && found.id !== undefined && isOwn)
+      return { id: found.id, scope, isLost: found.document === HOLDER_LOST }
+    if (found === undefined || found.state === 'reserved' || lost.scope !== undefined) throw error
     // Also if the state is the one that was wanted: somebody else may have got the number in between, and used it.
     const state = context.out.word(`number.${found.state}`)
-    throw new CliError('numberEnded', `${name} ${meant} is ${found.state}`, { name, value: meant, state })
+    throw new CliError('numberEnded', `${name} ${meant} is ${found.state}`, {
+      name,
+      scope,
+      value: meant,
+      state,
+    })
   }
 }
 
@@ -186,11 +225,11 @@ async function end(
   const { io, out, timeoutMs, sessionFile, namespace } = context
   const left = find(readSessions(sessionFile))
   const { company, branch, period, value: exact, text } = left.held
+  const scope = { company, branch, period }
   let id: number | undefined
   try {
     const opened = await DetachableSession.reopen(context, left)
     try {
-      const scope = { company, branch, period }
       const number = { owner: left.owner, name, scope, value: exact }
       if (verb === 'depart') {
         const { document = '' } = options
@@ -201,15 +240,24 @@ async function end(
     }
   } catch (error) {
     if (!(error instanceof CliError && error.code === 'sessionUnknown')) throw error
-    // The session is over and cannot be used again: forget it, and report that the number is lost.
+    // The session is over and cannot be used again: forget it, and report that the reservation is lost.
     await forget(sessionFile, io.now(), left)
-    throw new CliError('reservationLost', error.message, { name, value })
+    throw new CliError('reservationLost', error.message, { name, value, scope, session: left.session })
   }
   await forget(sessionFile, io.now(), left)
-  const ended = { name, value: exact, text, period, session: left.session, ...(id !== undefined && { id }) }
+  const counter = counterText(context, name, scope)
+  const ended = {
+    name,
+    scope,
+    value: exact,
+    text,
+    period,
+    session: left.session,
+    ...(id !== undefined && { id }),
+  }
   out.data(ended, () => {
-    if (id !== undefined) out.say('say.departed', { text, name, value: exact, id })
-    else out.say(verb === 'confirm' ? 'say.confirmed' : 'say.rolledBack', { text })
+    if (id !== undefined) out.say('say.departed', { ...scope, text, counter, name, value: exact, id })
+    else out.say(verb === 'confirm' ? 'say.confirmed' : 'say.rolledBack', { text, counter })
   })
 
   function find(sessions: readonly DetachedSession[]): Reserved {

@@ -160,6 +160,20 @@ for (const [namespace, server] of Object.entries({ 'keys-pg': postgres, 'keys-ma
     })
     await t.rejects(ofMany, /duplicate/i)
     t.strictSame(await store(1, 'head', '(#)'), [7], 'also among many single draws')
+    await pool.query('CREATE TABLE long_key (a VARCHAR(99), b VARCHAR(99), nr VARCHAR(9), UNIQUE (a, b, nr))')
+    await pool.query('CREATE TABLE hashed (digest CHAR(32) UNIQUE)')
+    for (const [table, row] of Object.entries({
+      long_key: "(REPEAT('a', 99), REPEAT('b', 99), #)",
+      hashed: '(MD5(#))',
+    })) {
+      await pool.query(`INSERT INTO ${table} VALUES ${row.replace('#', "'000001'")}`)
+      // PostgreSQL does not cut its error short, so the library finds the document.
+      const isFound = server === postgres && table === 'long_key'
+      t.equal((await store(5, table, row)).length, isFound ? 4 : 0)
+      if (isFound) continue
+      t.match(shell('tranca doctor').said, new RegExp(`STOPPED.*1 counter stands.{0,60}${table}/01 000001`))
+      succeed(`tranca sequence set ${table} 1 --company 01 -n ${namespace} --reason typed`)
+    }
   })
 }
 
@@ -260,7 +274,9 @@ await t.test(
 )
 
 await t.test('the command line shows and reads a prefix with a period', async (t) => {
-  succeed("tranca sequence configure inv --kind fast --width 5 --reset year --number-prefix 'INV/{year}/'")
+  succeed(
+    "tranca sequence configure inv --kind fast --width 5 --reset year --utc-offset -03:00 --number-prefix 'INV/{year}/'",
+  )
   t.equal(succeed('tranca sequence next inv --period 2025'), 'INV/2025/00001\n')
   t.match(succeed('tranca sequence list --prefix inv'), 'INV/2025/00002')
   t.match(succeed('tranca sequence lookup inv INV/2025/00001 --period 2025'), /(?<!not )issued/)
@@ -270,7 +286,9 @@ await t.test('the command line shows and reads a prefix with a period', async (t
 })
 
 await t.test('a short year is told from the earlier prefixes of its sequence', async (t) => {
-  succeed("tranca sequence configure short --kind fast --width 5 --reset year --number-prefix 'F{yy}'")
+  succeed(
+    "tranca sequence configure short --kind fast --width 5 --reset year --utc-offset -03:00 --number-prefix 'F{yy}'",
+  )
   const drawn = [1, 2, 3].map(() => succeed('tranca sequence next short --period 2025'))
   t.equal(drawn[2], 'F2500003\n')
   t.match(shell('tranca sequence lookup short F2500001 --period 2024').said, 'Add: --period 2025')
@@ -283,7 +301,7 @@ await t.test('a short year is told from the earlier prefixes of its sequence', a
 
 await t.test('the advice of doctor ends its warnings of a late start and of ignored settings', async (t) => {
   t.match(
-    shell('tranca sequence configure again --reset year --start 03047').said,
+    shell('tranca sequence configure again --reset year --utc-offset -03:00 --start 03047').said,
     'Every period begins at 03047',
   )
   const session = await connect({ addresses: cluster.addresses, namespace: 'turn', ttlMs: 120_000 })
