@@ -265,7 +265,7 @@ await t.test(
       await numbers.settleDoubts()
     const declare =
       "tranca sequence declare nf --lost --yes -n behind --reason 'lost in a restore of the database'"
-    t.match(shell(declare).said, 'nf/01: 000007 to 000009 (3)')
+    t.match(shell(declare).said, "'nf' (company 01): 000007 to 000009 (3)")
     t.equal(await countMissing(), 0)
     t.match(shell(declare).said, 'knows no lost documents')
     await session.close()
@@ -307,7 +307,7 @@ await t.test('the advice of doctor ends its warnings of a late start and of igno
   const session = await connect({ addresses: cluster.addresses, namespace: 'turn', ttlMs: 120_000 })
   const spec = { kind: 'gapless', digits: 'decimal', width: 5, start: '00001', reset: 'year' } as const
   for (const [period, more] of [
-    ['2024', {}],
+    ['2024', { utcOffsetMinutes: -180 }],
     ['2025', { prefix: 'INV {year}/', utcOffsetMinutes: -240 }],
   ] as const) {
     const invoices = session
