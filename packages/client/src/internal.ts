@@ -2,6 +2,12 @@
 
 export { countBetween, prefixOf } from '@tranca/protocol/internal'
 export type { DetachedSession, NodeHealth } from './admin/admin.ts'
+export {
+  COMMAND_CLIENT,
+  DEFAULT_NAMESPACE,
+  namespacesInsteadOfDefault,
+  SCRIPT_CLIENT,
+} from './admin/default-namespace.ts'
 export { collect, pagesOf, type Reader } from './admin/lists.ts'
 export { type Dialect, dialects, sessionSqlOf } from './database/dialects.ts'
 export { errorCodes } from './database/driver-errors.ts'
@@ -14,6 +20,7 @@ export { EmergencyMode } from './emergency/mode.ts'
 export { settleUse } from './emergency/use.ts'
 export { defaultLimits } from './limits.ts'
 export { scopedName } from './locks/scoped-name.ts'
+export { HOLDER_LOST } from './numbers/chain.ts'
 export type { AnyRequest } from './operations.ts'
 export { checkEncodable } from './operations.ts'
 export { looseCode, type Spec, valueIn } from './reconcile/cells.ts'

@@ -1,5 +1,5 @@
 import type { ResultOf } from '@tranca/client'
-import { collect } from '@tranca/client/internal'
+import { collect, HOLDER_LOST } from '@tranca/client/internal'
 import { stateInGap } from '@tranca/health/internal/gap-filing'
 import { gapReasonText } from '@tranca/messages/internal'
 import type { Command } from 'commander'
@@ -8,6 +8,7 @@ import type { Context } from '../context.ts'
 import { formatMoment } from '../durations.ts'
 import { printList } from '../lists.ts'
 import { wholeNumber } from '../numbers.ts'
+import { counterMeant, counterText } from './sequence-counter.ts'
 import { type ScopeOptions, scopeOf, scopeOptions } from './sequence-options.ts'
 import { valueMeant } from './sequence-value.ts'
 
@@ -25,13 +26,17 @@ export async function listInDoubt(context: Context, prefix: string, limit: numbe
       scope.branch,
       scope.period,
       value,
-      document,
+      documentText(context, document),
       owner,
       client,
       formatMoment(sinceMs),
     ],
   })
   if (total > 0) context.out.say('settle.doubts')
+}
+
+function documentText({ out }: Context, document: string | undefined): string | undefined {
+  return document === HOLDER_LOST ? out.word(HOLDER_LOST) : document
 }
 
 async function stateOfGap(
@@ -68,6 +73,7 @@ export function addLookup(kit: Kit, sequence: Command): void {
     },
     async (context, options: ScopeOptions, name: string, text: string) => {
       const { out, namespace } = context
+      const scope = await counterMeant(context, options, name, 'issued')
       const value = await valueMeant(context, options, name, text)
       const found = await context.ask({
         op: 'sequence.lookup',
@@ -89,11 +95,12 @@ export function addLookup(kit: Kit, sequence: Command): void {
               owner,
               client,
               atMs === undefined ? undefined : formatMoment(atMs),
-              document,
+              documentText(context, document),
               reason && gapReasonText(reason, context.texts.language),
             ],
           ],
         )
+        out.say('counter.named', { counter: counterText(context, name, scope) })
         if (found.beganAt !== undefined) out.say('sequence.beganAt', { first: found.beganAt })
         if (found.missingIn !== undefined) out.say('lookup.missing', { database: String(found.missingIn) })
       })
@@ -116,8 +123,9 @@ export async function settleById(
   text: string,
 ): Promise<void> {
   const { out, owner, timeoutMs } = context
-  const value = await valueMeant(context, options, name, text)
   const id = wholeNumber('--id', options.id, 1, Number.MAX_SAFE_INTEGER)!
+  const scope = await counterMeant(context, options, name, 'known')
+  const value = await valueMeant(context, options, name, text)
   const { evidence, hash } = options
   const number = { owner, name, scope: scopeOf(options), value, id }
   await context.withSession((session) =>
@@ -130,7 +138,10 @@ export async function settleById(
       { deadlineMs: timeoutMs },
     ),
   )
-  out.data({ name, value, id }, () => {
-    out.say(verb === 'confirm' ? 'say.confirmed' : 'say.rolledBack', { text })
+  out.data({ name, scope, value, id }, () => {
+    out.say(verb === 'confirm' ? 'say.confirmed' : 'say.rolledBack', {
+      text,
+      counter: counterText(context, name, scope),
+    })
   })
 }

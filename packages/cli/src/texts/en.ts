@@ -2,6 +2,7 @@ import { sharedTexts } from '@tranca/messages'
 import { activationEn } from './activation.ts'
 import { certificatesEn } from './certificates.ts'
 import { containerEn } from './container.ts'
+import { countersEn } from './counters.ts'
 import { databasesEn } from './databases.ts'
 import { declarationsEn } from './declarations.ts'
 import { declaredSetupEn } from './declared-setup.ts'
@@ -31,6 +32,7 @@ export const en = {
   ...declarationsEn,
   ...databasesEn,
   ...reconcileEn,
+  ...countersEn,
   ...removalEn,
   ...numberTablesEn,
   ...setupEn,
@@ -120,8 +122,10 @@ export const en = {
   'option.kind': 'kind of a new sequence: gapless or fast',
   'option.digits': 'order of the values: decimal or soma1',
   'option.width': 'digits of each value',
-  'option.utcOffset': 'time zone of periods and ranges; a new sequence has -03:00',
-  'option.numberPrefix': 'printed before each value; year, yy, month or day in braces is that of the number',
+  'option.utcOffset':
+    'offset from UTC at which periods and ranges begin, such as -03:00; a new sequence with either needs it',
+  'option.numberPrefix':
+    'printed before each value; year, yy, month, day, company or branch in braces is that of the number',
   'option.start': 'first value of each counter, in every period (default: 1)',
   'option.dismissWarnings': 'end the warnings of a late start, and of programs with other settings',
   'option.reset': 'restart the counter in each period: never, year, month or day',
@@ -283,6 +287,7 @@ export const en = {
   'help.node.start': 'Run a member until SIGTERM or SIGINT; a leader hands leadership over before it stops',
   'help.node.repair':
     'Set a damaged directory aside; the member then rejoins, without a vote until it has caught up',
+  'help.node.protect': 'Forbid a member to found another cluster if its data is ever missing',
   'help.gate': 'Run a reverse proxy that takes a license for each request to a REST service',
   'help.service': 'Run a member as a service of Windows',
   'help.service.install': 'Install the service for a configuration, with its own account, and start it',
@@ -409,7 +414,7 @@ export const en = {
   'sequence.startRepeats':
     'Every period begins at {start}. To go on after a number in one period only, keep the start at 1 and use: tranca sequence set',
   'sequence.importDefaults':
-    'New sequences get no prefix and the offset -03:00, whatever their programs ask for: {names}. To change that, run before the first document: tranca sequence configure NAME --number-prefix TEXT --utc-offset +01:00',
+    'New sequences get no prefix: {names}. If their numbers have one, run before the first document: tranca sequence configure NAME --number-prefix TEXT{namespace:options}',
   'sequence.beganAt':
     'The counter began at {first}. Tranca has not issued this number, and does not know whether a document has it.',
   'sequence.prefixWithoutReset':
@@ -742,6 +747,9 @@ export const en = {
   'say.serviceRemoved': 'The service {name} was removed. Its configuration, data and logs are still there.',
   'say.askRepair':
     'This machine is {name}. After a repair, it needs the other members to get its data back. Set {data} aside?',
+  'say.protected': 'While {file} exists, this member founds no new cluster.',
+  'say.notProtected':
+    "This member belongs to no cluster yet, or its disk is not mounted. Run 'tranca node protect' when its cluster works.",
   'say.repaired':
     'Now start this node while the others have a leader: systemctl start tranca. It gets all data from them, and votes again once it has caught up.',
   'say.userNeedsTls':
@@ -791,21 +799,19 @@ export const en = {
     'Acquired: {names}. Token {token}, session {session}, yours until {until}. Release it with: tranca lock release {names:arg}{namespace:options}',
   'say.downgraded': 'Shared from now on: {names}. It is still yours until {until}.',
   'say.taken': "Taken away: '{name}' (holders: {ended}).",
-  'say.undone': "'{name}' is back at {last}. The history of the cluster keeps the jump.",
-  'say.undoneNew': "'{name}' begins again, as if it had never been used.",
+  'say.undone': '{counter} is back at {last}. The history of the cluster keeps the jump.',
+  'say.undoneNew': '{counter} begins again, as if it had never been used.',
   'say.configured': "'{name}' is configured.",
   'say.authorized':
-    "'{name}' has authorized ranges: {ranges}. Numbers left: {count}. When a range ends, Tranca continues with the next one.",
+    '{counter} has authorized ranges: {ranges}. Numbers left: {count}. When a range ends, Tranca continues with the next one.',
   'say.numbersAtSite':
-    "The numbers {from} to {to} of '{name}' belong to {site}. This cluster does not issue them. Now run there:\n  tranca sequence authorize {name:arg} {from:arg} {to:arg}{company:options}{branch:options}{namespace:options} --valid-from {today:arg} --valid-until {forever:arg} --reason {site:arg}",
+    "The numbers {from} to {to} of '{name}' belong to {site}. This cluster does not issue them. Now run there:\n  tranca sequence authorize {name:arg} {from:arg} {to:arg}{company:options}{branch:options}{namespace:options} --new-counter --valid-from {validFrom:arg} --valid-until {validUntil:arg} --reason {site:arg}",
   'say.numbersForSite':
     "The numbers {from} to {to} of '{name}' belong to {site}. This cluster does not issue them. {site} fetches them within a minute. Let its ERP wait until this command at the site shows them: tranca sequence ranges {name:arg}{company:options}{branch:options}{namespace:options}",
   'say.rangeCovers': 'The range covers only draws with company {company} and branch {branch}.',
-  'say.rangeOfUnusedCounter':
-    "Warning: no program here has drawn '{name}' with this company and branch. They use company '{company}' and branch '{branch}', which this range does not cover. If the site uses them too, run:\n  tranca sequence authorize {name:arg} {from:arg} {to:arg} --site {site:arg}{company:options}{branch:options}{namespace:options} --reason {reason:arg}",
   'say.rangesStay':
-    "Removed. '{name}' still has ranges: {count}. To remove those of another site: --clear --site NAME.",
-  'say.rangesCleared': "'{name}' has no authorized ranges any more: every number may be issued.",
+    'Removed. {counter} still has ranges: {count}. To remove those of another site: --clear --site NAME.',
+  'say.rangesCleared': '{counter} has no authorized ranges any more: every number may be issued.',
   'say.filed': "Gap records of '{name}' that are now {state}: {count}.",
   'say.lostNotExported':
     "Left out: {count} records of numbers that a restore lost. They may be in use. To find out, run 'tranca sequence reconcile --settle' with all documents since the backup. Only if no invoice has them, add --lost.",
@@ -819,19 +825,19 @@ export const en = {
   'say.reported': 'Digest {digest}. Any member confirms it: tranca audit DIRECTORY --report FILE',
   'say.importQuestion': 'Set {count} sequences to these numbers?',
   'say.importDry': 'Nothing was changed. {count} sequences would be set.',
-  'say.imported': 'Set: {set}. Left as they are: {left}.',
+  'say.imported': 'Set: {set}. Left as they are: {left}. Namespace: {namespace}.',
   'say.sessionEnded':
-    'Session {session} has ended. Everything that it held is free, except numbers that wait for their database.',
+    'Session {session} has ended. Everything that it held is free, except its numbers: they stay in doubt, unless their program has allowed their reuse.',
   'say.released': 'Released: {names}.',
   'say.reserved':
-    'Reserved: {text}. Session {session}, yours until {until}. Then: tranca sequence confirm {name:arg} {value:arg}{scope:options}',
+    'Reserved: {text} of {counter}. Session {session}, yours until {until}. Then: tranca sequence confirm {name:arg} {value:arg}{scope:options}',
   'say.departed':
-    'The number {text} is in doubt until you report the result: tranca sequence confirm {name:arg} {value:arg} --id {id:arg}{scope:options}',
-  'say.confirmed': 'Confirmed: {text}.',
-  'say.rolledBack': 'Rolled back: {text}.',
+    'The number {text} of {counter} is in doubt until you report the result: tranca sequence confirm {name:arg} {value:arg} --id {id:arg}{scope:options}',
+  'say.confirmed': 'Confirmed: {text} of {counter}.',
+  'say.rolledBack': 'Rolled back: {text} of {counter}.',
   'say.reissued': 'This number was returned earlier and is now issued again.',
-  'say.set': "The next number of '{name}' comes after {value}.",
-  'say.declared': 'Recorded as a gap of {name}: {from} to {to} ({count}).',
+  'say.set': 'The next number of {counter} comes after {value}.',
+  'say.declared': 'Recorded as a gap of {counter}: {from} to {to} ({count}).',
   'say.promoted': '{node} is the leader now.',
   'say.drained': '{node} is drained: it replicates and votes, and leads only if no other member can.',
   'say.drainedFor':

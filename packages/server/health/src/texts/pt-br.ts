@@ -28,7 +28,7 @@ export const ptBr: Readonly<Record<keyof typeof en, string>> = {
     'Um caminho de {from} a {to} não funciona: {address} ({reason:said}). Verifique o cabo e o switch.',
   addresses: 'As configurações têm os mesmos membros e endereços que o cluster.',
   configuredAlone:
-    "A configuração de {node} só cita ele mesmo. Se o disco dele se perder, ele pode criar sozinho um cluster novo e emitir os mesmos números de novo. Acrescente {names} a 'members' no arquivo, se faltarem, e depois reinicie {node}. Os endereços estão em: tranca member list",
+    "A configuração de {node} só cita ele mesmo. Se o disco dele se perder, ele não consegue pedir os dados aos outros. Acrescente {names} a 'members' no arquivo, se faltarem, e depois reinicie {node}. Os endereços estão em: tranca member list",
   configuredOther:
     'A configuração de {node} tem {written} como {field} de {name}, e o cluster tem {is}. Corrija o arquivo. Para um novo host, execute lá: tranca member move {name:arg} --to HOST',
   configuredStranger:
@@ -110,8 +110,6 @@ export const ptBr: Readonly<Record<keyof typeof en, string>> = {
     'Todos os backups estão nos mesmos discos que os dados. Copie-os para outro lugar, ou altere backup.directory.',
   recoveryFileOutdated:
     'O arquivo de recuperação de {atMs:moment} tem uma configuração diferente da dos membros ({list}). Uma restauração usaria a do arquivo. Se a dos membros está certa, execute: tranca backup --recovery-file ARQUIVO',
-  noBackups:
-    'Nenhum membro grava backups. Escreva backup.directory em uma configuração ou execute tranca backup todo dia.',
   upgradeSame:
     'Os membros usam a versão {version}, a mesma deste programa. Para verificar uma atualização, execute este comando com a versão nova.',
   upgradeFrom: 'Da versão {list} para a {version}.',
@@ -244,19 +242,19 @@ export const ptBr: Readonly<Record<keyof typeof en, string>> = {
   siteMoreLeases:
     'Mais {count:number} {count:cessão precisa|cessões precisam} de atenção. No centro, execute: tranca site list',
   siteNumbersTwice:
-    "A filial {site} e {other:said} emitiram os mesmos números de {counter}, de {first} a {last}. Corrija os documentos no ERP. A filial não tem faixa deste contador; dê uma a ela. No centro, execute: tranca sequence authorize {sequence:arg} {rangeFrom:arg} {rangeTo:arg} --site {site:arg}{company:options}{branch:options}{namespace:options} --reason 'série compartilhada'",
+    "A filial {site} e {other:said} emitiram os mesmos números de {counter}, de {first} a {last}. Corrija os documentos no ERP. A filial não tem faixa deste contador; dê uma a ela. No centro, execute: tranca sequence authorize {sequence:arg} {rangeFrom:arg} {rangeTo:arg} --site {site:arg}{company:options}{branch:options}{namespace:options} --new-counter --reason 'série compartilhada'",
   siteNumbersOutside:
-    "A filial {site} emitiu números de {counter}, de {first} a {last}, sem ter uma faixa, e o centro também pode emiti-los. Dê uma faixa a ela. No centro, execute: tranca sequence authorize {sequence:arg} {rangeFrom:arg} {rangeTo:arg} --site {site:arg}{company:options}{branch:options}{namespace:options} --reason 'série compartilhada'",
+    "A filial {site} emitiu números de {counter}, de {first} a {last}, sem ter uma faixa, e o centro também pode emiti-los. Dê uma faixa a ela. No centro, execute: tranca sequence authorize {sequence:arg} {rangeFrom:arg} {rangeTo:arg} --site {site:arg}{company:options}{branch:options}{namespace:options} --new-counter --reason 'série compartilhada'",
   siteNumbersWereTwice:
     'A filial {site} e {other:said} emitiram os mesmos números de {counter}, de {first} a {last}. Agora a filial tem uma faixa. Depois de corrigir os documentos no ERP, execute no centro: tranca sequence configure {sequence:arg} --dismiss-warnings{namespace:options}',
   siteNumbersNext:
-    "A filial {site} emitiu números de {counter} até {last}, e o centro está prestes a emiti-los de novo. Este comando os registra como lacuna. Marque essa lacuna como usada, e não a inutilize. No centro, execute agora: tranca sequence set {sequence:arg} {last:arg}{scope:options} --reason 'emitidos em uma filial'",
+    "A filial {site} emitiu números de {counter} até {last}, e o centro está prestes a emiti-los de novo. Este comando os registra como lacuna. Marque essa lacuna como usada, e não a inutilize. No centro, execute agora: tranca sequence set {sequence:arg} {last:arg}{scope:options} --new-counter --reason 'emitidos em uma filial'",
   siteNumbersWereOutside:
     'A filial {site} emitiu números de {counter}, de {first} a {last}, fora das suas faixas. Se o centro ainda não passou deles, avance o contador com tranca sequence set. Marque a nova lacuna como usada, e não a inutilize. Depois execute no centro: tranca sequence configure {sequence:arg} --dismiss-warnings{namespace:options}',
   siteNumbersAgain:
-    "O contador {counter} da filial {site} voltou atrás e pode emitir de novo os números de {first} a {last}. Este alerta fica até você dar a opção --dismiss-warnings ao tranca sequence configure no centro. Antes, execute na filial: tranca sequence set {sequence:arg} {last:arg}{scope:options} --reason 'já emitidos'",
+    "O contador {counter} da filial {site} voltou atrás e pode emitir de novo os números de {first} a {last}. Este alerta fica até você dar a opção --dismiss-warnings ao tranca sequence configure no centro. Antes, execute na filial: tranca sequence set {sequence:arg} {last:arg}{scope:options} --new-counter --reason 'já emitidos'",
   siteRangeUnknown:
-    "A filial {site} tem a faixa de {first} a {last} de {counter}, mas o centro não a conhece, talvez desde uma restauração. No centro, execute: tranca sequence authorize {sequence:arg} {first:arg} {last:arg} --site {site:arg}{company:options}{branch:options}{namespace:options} --reason 'faixa dada antes'",
+    "A filial {site} tem a faixa de {first} a {last} de {counter}, mas o centro não a conhece, talvez desde uma restauração. No centro, execute: tranca sequence authorize {sequence:arg} {first:arg} {last:arg} --site {site:arg}{company:options}{branch:options}{namespace:options} --new-counter --reason 'faixa dada antes'",
   siteRangeNotFetched:
     'A filial {site} não buscou a faixa de {first} a {last} de {counter} e pode emitir os números do centro. Na filial, confira se o serviço tranca-site está rodando. Para buscar a faixa agora, execute lá: tranca site run --once',
   siteMoreNumbers:
@@ -313,7 +311,7 @@ export const ptBr: Readonly<Record<keyof typeof en, string>> = {
   periodBeganLate:
     "{name} começou depois de {to}, talvez porque um programa enviou como semente o maior número de um período anterior. Deixe o contador continuar. Se nenhum documento de {period} tem os números de {from} a {to}, registre a lacuna: tranca sequence declare {sequence:arg} {from:arg} {to:arg}{scope:options} --reason 'pulados na virada do período' ; se há documentos com eles: tranca sequence configure {sequence:arg} --dismiss-warnings{namespace:options}",
   prefixIgnored:
-    "O programa {client} pede o prefixo '{want}', mas {name} tem '{have}' e continua assim. Se o programa está certo: tranca sequence configure {sequence:arg} --number-prefix {want:arg}{namespace:options} ; se a sequência está certa: tranca sequence configure {sequence:arg} --dismiss-warnings{namespace:options}",
+    "O programa {client} pede o prefixo '{want}', mas {name} tem '{have}' e continua assim. Se o programa está certo: tranca sequence configure {sequence:arg} --number-prefix {want:arg}{namespace:options} ; se cada empresa ou filial tem o seu prefixo, ponha nele a palavra company ou branch entre chaves; se a sequência está certa: tranca sequence configure {sequence:arg} --dismiss-warnings{namespace:options}",
   startIgnored:
     "O programa {client} pede o início '{want}', mas {name} tem '{have}' e continua assim. Se o programa está certo: tranca sequence configure {sequence:arg} --start {want:arg}{namespace:options} ; se a sequência está certa: tranca sequence configure {sequence:arg} --dismiss-warnings{namespace:options}",
   offsetIgnored:

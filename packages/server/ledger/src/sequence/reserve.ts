@@ -1,6 +1,7 @@
 import { expect } from '@tranca/messages'
 import type { RequestOf, ResultOf } from '@tranca/protocol'
 import { withScope } from '@tranca/protocol/internal'
+import { checkSecondDatabase } from '../database/second-database.ts'
 import type { Session } from '../graph.ts'
 import { NUMBER_GUARDS_LEVEL } from '../levels.ts'
 import { noteWork } from '../license/activity.ts'
@@ -61,6 +62,7 @@ export const sequenceReserve: SessionCommand<'sequence.reserve', Looked> = {
           ? sequences.checkDoubts(session, false)
           : undefined
         : (checkTestCopy(sequences, session, place.sequence, request.database) ??
+          checkSecondDatabase(state, session, place, request.database) ??
           checkBindable(state, session, name, place))) ??
       (request.confirm !== undefined && place.sequence?.isChained
         ? refuse('needsHash', { name })

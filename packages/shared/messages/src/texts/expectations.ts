@@ -86,6 +86,8 @@ const en = {
   recordsDigest: 'a SHA-256 in small hexadecimal digits',
   namespaceOfCopy: '{namespace}, because this database is a copy for tests',
   namespaceOfOriginal: 'the usual one of this database, because this one is for its copies for tests',
+  databaseOfCounter:
+    '{first}, because that database uses this counter and its programs are running. If this database has real documents, run: tranca sequence databases --accept {database} --reason TEXT{namespace:options} ; if it is for tests, give its programs another namespace',
   unchainedInDatabase: 'a sequence that is not chained, with `database`',
   committedNumber: 'one counter and its committed number, as tranca sequence databases -o json shows them',
   knownDatabase: 'the id of a database of this namespace, as tranca sequence databases shows it',
@@ -104,9 +106,9 @@ const en = {
   sameSpelling:
     'the spelling that is in use ({names}). If you mean a further counter, pass a seed with its first draw; zero begins at the start',
   prefixOfSequence:
-    "the prefix of the sequence, '{prefix}'. To change it, or to add the placeholder for the company or branch, run: tranca sequence configure {name} --number-prefix PREFIX",
+    "the prefix of the sequence, '{prefix}'. To change it, or to add the placeholder for the company or branch, run: tranca sequence configure {name:arg} --number-prefix PREFIX{namespace:options}",
   seedInTime:
-    'at most {last}, because this counter has begun without a seed. Look for numbers that are on two documents, and then run: tranca sequence set {name} {seed}',
+    'at most {last}, because this counter has begun without a seed. Look for numbers that are on two documents, and then run: tranca sequence set {name:arg} {seed}{company:options}{branch:options}{period:options}{namespace:options} --reason seed',
   statedOffset:
     'the offset from UTC at which periods and authorized ranges begin, such as utcOffsetMinutes: -180 for Brasília, or --utc-offset -03:00',
   placeholderOnce: 'the company and the branch at most once each',
@@ -170,6 +172,8 @@ const en = {
   oneValue: 'one value',
   reservation: 'the `reservation` of POST {path}',
   session: 'the `session` of POST /v1/sessions',
+  namespaceOfErp:
+    'the namespace of your ERP, because no program uses the default `production`, and these have counters: {names}',
   sessionOrLease: 'the `session` of POST /v1/sessions, or `leaseMs` in the body',
   page: 'the `page` of GET /v1/me',
   ownHost: 'the name or the address of this service',
@@ -265,6 +269,8 @@ const ptBr = {
   recordsDigest: 'um SHA-256 em dígitos hexadecimais minúsculos',
   namespaceOfCopy: '{namespace}, porque este banco de dados é uma cópia de teste',
   namespaceOfOriginal: 'o habitual deste banco de dados, porque este é o das cópias de teste dele',
+  databaseOfCounter:
+    '{first}, porque esse banco usa este contador e os programas dele estão em execução. Se este banco tem documentos reais, execute: tranca sequence databases --accept {database} --reason TEXTO{namespace:options} ; se ele é de testes, dê outro namespace aos programas dele',
   unchainedInDatabase: 'uma sequência não encadeada, com `database`',
   committedNumber: 'um contador e o número dele com COMMIT, como mostra tranca sequence databases -o json',
   knownDatabase: 'o id de um banco deste namespace, como mostra tranca sequence databases',
@@ -283,9 +289,9 @@ const ptBr = {
   sameSpelling:
     'a grafia que está em uso ({names}). Se você quer mais um contador, passe uma semente no primeiro número dele; zero começa no início',
   prefixOfSequence:
-    "o prefixo da sequência, '{prefix}'. Para mudá-lo, ou incluir o marcador da empresa ou da filial, execute: tranca sequence configure {name} --number-prefix PREFIXO",
+    "o prefixo da sequência, '{prefix}'. Para mudá-lo, ou incluir o marcador da empresa ou da filial, execute: tranca sequence configure {name:arg} --number-prefix PREFIXO{namespace:options}",
   seedInTime:
-    'no máximo {last}, porque este contador começou sem semente. Procure números que estejam em dois documentos, e depois execute: tranca sequence set {name} {seed}',
+    'no máximo {last}, porque este contador começou sem semente. Procure números que estejam em dois documentos, e depois execute: tranca sequence set {name:arg} {seed}{company:options}{branch:options}{period:options}{namespace:options} --reason seed',
   statedOffset:
     'a diferença para o UTC com que os períodos e as faixas autorizadas começam, como utcOffsetMinutes: -180 para Brasília, ou --utc-offset -03:00',
   placeholderOnce: 'a empresa e a filial no máximo uma vez cada',
@@ -349,6 +355,8 @@ const ptBr = {
   oneValue: 'um só valor',
   reservation: 'o `reservation` de POST {path}',
   session: 'o `session` de POST /v1/sessions',
+  namespaceOfErp:
+    'o namespace do seu ERP, pois nenhum programa usa o padrão `production`, e estes têm contadores: {names}',
   sessionOrLease: 'o `session` de POST /v1/sessions, ou `leaseMs` no corpo',
   page: 'o `page` de GET /v1/me',
   ownHost: 'o nome ou o endereço deste serviço',
