@@ -150,7 +150,7 @@ await t.test('only U_TrGetSXENum gets the number of a session that has ended', a
   t.equal(await thread.run('U_TrChain', 'SFT', 'FT_DOC'), '000001')
   await end()
   t.equal(await thread.run('U_TrChain', 'SFT', 'FT_DOC'), '')
-  t.match(await thread.run('U_TrError'), /bHashOf.*tranca sequence in-doubt/)
+  t.match(await thread.run('U_TrError'), /bHashOf.*tranca sequence list --in-doubt/)
   const problem = { type: 'invalid', status: 400, field: 'reuse', detail: 'reuse' }
   server.hears = { status: 400, page: JSON.stringify(problem) }
   t.match(await issue(thread, 'SFT', 'FT_DOC'), /tranca upgrade check$/, 'an older gateway')

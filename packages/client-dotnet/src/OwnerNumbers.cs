@@ -69,8 +69,8 @@ namespace Tranca
         /// The next number of a chained sequence, where each document has the hash of the one before. Others wait in a queue,
         /// also tasks of the same owner and programs in other languages, until <paramref name="document"/> has made the document
         /// and given its hash. After an error the number goes to the next one, unless the document was sent
-        /// (<see cref="ReservedNumber.DepartAsync"/>): then somebody has to settle it first. The same holds after a crash,
-        /// unless <see cref="Sequence.HashOf"/> can tell what has happened.
+        /// (<see cref="ReservedNumber.DepartAsync"/>): then somebody has to settle it first. The same holds after a crash.
+        /// With <see cref="Sequence.HashOf"/>, the next call finds out whether the document was stored, after a crash and after an error.
         /// </summary>
         public Task<ReservedNumber> ChainAsync(
             string sequence, int width, Func<ReservedNumber, Task<string>> document, string company = null, string branch = null)
@@ -93,25 +93,28 @@ namespace Tranca
             {
                 // The next one in the queue must not come before an abandoned number is back. So this call is not canceled.
                 var number = await ReserveInChainAsync(sequence).ConfigureAwait(false);
-                string hash;
+                var isMade = false;
                 try
                 {
                     cancellationToken.ThrowIfCancellationRequested();
-                    hash = await document(number).ConfigureAwait(false);
+                    var hash = await document(number).ConfigureAwait(false);
+                    isMade = true;
+                    await number.LinkAsync(hash).ConfigureAwait(false);
                 }
-                catch
+                catch when (!number.HasDeparted)
                 {
                     try
                     {
-                        await number.RollbackAsync().ConfigureAwait(false);
+                        // A document that has failed may be stored, so the next call asks HashOf if there is one.
+                        var mayBeStored = isMade || sequence.HashOf != null;
+                        await (mayBeStored ? number.DepartAsync(HolderLost) : number.RollbackAsync()).ConfigureAwait(false);
                     }
                     catch (TrancaException)
                     {
-                        // It is in doubt. The caller must see the error of the document.
+                        // The caller must see the first error, whatever becomes of the number.
                     }
                     throw;
                 }
-                await number.LinkAsync(hash).ConfigureAwait(false);
                 return number;
             }, cancellationToken);
         }

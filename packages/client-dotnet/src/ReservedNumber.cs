@@ -90,8 +90,11 @@ namespace Tranca
         /// <param name="document">By which the receiver knows the document.</param>
         public Task DepartAsync(string document)
         {
+            HasDeparted = true;
             return SettleAsync("depart", new { document });
         }
+
+        internal bool HasDeparted { get; private set; }
 
         private Task SettleAsync(string verb, object body)
         {

@@ -30,12 +30,15 @@ internal static class NumberRules
 
             await ana.RequestAsync("sequence.configure", new { name = "ft", chained = true });
             var open = LinkAsync(null);
-            Print("a chain", await SaidAsync(open), open.Exception.InnerException.Message.EndsWith("HashOf of the Sequence, or see: tranca sequence in-doubt"));
+            Print("a chain", await SaidAsync(open), open.Exception.InnerException.Message.EndsWith("HashOf of the Sequence, or see: tranca sequence list --in-doubt"));
             var next = await LinkAsync(number => Task.FromResult("stored " + number.Text));
             await CrashAsync(false);
             var again = await LinkAsync(number => Task.FromResult<string>(null));
+            var asking = new Sequence("ft") { HashOf = number => Task.FromResult<string>(null) };
+            await Task.WhenAny(ana.ChainAsync(asking, number => Task.FromException<string>(new InvalidOperationException())));
+            var afterError = await LinkAsync(number => Task.FromResult("h04"));
             await (await ana.ReserveAsync("ft", 2)).DepartAsync("key");
-            Print("it goes on", next.Previous + ">" + next.Text, again.Previous + ">" + again.Text,
+            Print("it goes on", next.Previous + ">" + next.Text, again.Previous + ">" + again.Text, afterError.Previous + ">" + afterError.Text,
                 await SaidAsync(LinkAsync(number => Task.FromResult<string>(null))));
         }
     }

@@ -169,7 +169,7 @@ for (const { name, missing, compile } of compilers) {
         'offset and prefix: statedOffset A01 prefixOfSequence A01',
         'lost: 01 02 02 holderLost',
         'a chain: chainOpen True',
-        'it goes on: stored 01>02 h02>03 chainOpen',
+        'it goes on: stored 01>02 h02>03 h04>05 chainOpen',
       ])
     })
 

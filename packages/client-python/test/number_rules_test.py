@@ -88,7 +88,7 @@ class NumberRules(unittest.TestCase):
     def test_a_chain_goes_on_when_the_program_knows_the_document(self):
         self.chained()
         self.crash()
-        self.assertRaisesRegex(tranca.Refused, "hash_of.*tranca sequence in-doubt", self.link)
+        self.assertRaisesRegex(tranca.Refused, "hash_of.*tranca sequence list --in-doubt", self.link)
         self.assertRaisesRegex(TypeError, "hash_of returned None", self.link, hash_of=lambda number: None)
         self.assertEqual(self.link(hash_of=lambda number: f"stored {number.text}"), ("stored 01", "02"))
         self.crash()
@@ -100,6 +100,12 @@ class NumberRules(unittest.TestCase):
         self.chained()
         with self.assertRaises(tranca.Refused), self.ana.chain("ft") as number:
             number.link("")
+        self.assertEqual(self.link(hash_of=lambda number: "stored"), ("stored", "02"))
+
+    def test_hash_of_is_asked_after_an_error(self):
+        self.chained()
+        with self.assertRaises(KeyError), self.ana.chain("ft", hash_of=lambda number: False):
+            raise KeyError
         self.assertEqual(self.link(hash_of=lambda number: "stored"), ("stored", "02"))
 
     def test_hash_of_may_be_a_coroutine(self):

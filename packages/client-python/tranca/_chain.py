@@ -69,7 +69,8 @@ class Chain(Block):
         number = self._number
         is_forgotten = not has_failed and not number.is_settled
         try:
-            if not is_forgotten and not number._has_hash:
+            # A block that has failed may have stored its document, so the next call asks `hash_of` if there is one.
+            if not is_forgotten and not number._has_hash and self._hash_of is None:
                 yield from number._end_block(True)
             elif not number.is_settled and not number.has_departed:
                 # The document may be stored, so put its number in doubt. If this fails, the end of the session does that.

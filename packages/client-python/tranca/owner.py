@@ -160,8 +160,9 @@ class Owner(Block):
         After an error the number goes to the next one, unless the document was sent (`depart`): then somebody has
         to settle it first, and the next ones are refused `chainOpen`. Refused `timeout` when the wait is over.
 
-        After a crash the number is in doubt too. The next call then asks `hash_of(number)`, which returns the hash of the stored
-        document with that number, or False if there is none. With `tranca.aio`, it may be an `async def`."""
+        After a crash the number is in doubt too. After a crash or an error, the next call asks `hash_of(number)`. That returns the
+        hash of the stored document with that number, or False if there is none.
+        With `tranca.aio`, it may be an `async def`."""
         names = full_names(f"sequence {name}", company or "", branch)
         sequence = self.sequence(name, company, branch, spec, seed, period)
         return Chain(

@@ -160,6 +160,12 @@ function cureOf(operation: string, cause: string, detail: Detail): string {
     return `: a text names a feature; for the product ${detail.feature}, pass a number`
   if (cause === 'chainOpen' && detail.inDoubt === true)
     return `: it is unknown whether document ${detail.value} was stored. Pass hashOf to chain, or see: tranca sequence list --in-doubt`
+  if (cause === 'badSeed' && 'width' in detail)
+    return `: '${detail.seed}' is no ${detail.digits} number of ${detail.width} characters. Pad it with zeros, and leave out the prefix`
+  if (cause === 'definitionDiffers' && 'have' in detail)
+    return `: the sequence has ${detail.have}, not ${detail.want}. Correct the spec, or leave it out`
+  if (cause === 'overflow')
+    return `: no number is left after ${detail.last}. Use a wider sequence with another name`
   if (cause === 'codesExceeded') return `: the limit codesMax is ${detail.max}`
   if (cause === 'periodClosed') return `: an administrator has closed the period ${detail.period}`
   const takesSpec = operation === 'sequence.reserve' || operation === 'sequence.next'

@@ -21,7 +21,7 @@ import { type Code, takeCode } from './locks/code.ts'
 import type { BlockOptions, Lock, LockOptions } from './locks/lock.ts'
 import { Semaphore } from './locks/semaphore.ts'
 import { runBlock, takeHandle } from './locks/take-lock.ts'
-import { type ChainOptions, reserveInChain } from './numbers/chain.ts'
+import { type ChainOptions, HOLDER_LOST, reserveInChain } from './numbers/chain.ts'
 import { type Reservation, Sequence, type SequenceTerms } from './numbers/sequence.ts'
 import { anySignal } from './runtime/any-signal.ts'
 import { releaseAtEnd } from './runtime/disposal.ts'
@@ -91,7 +91,8 @@ export class Owner {
    * Issues the next number of a chained sequence, in which each document contains the hash of the previous document.
    * `work` creates the document and returns its hash. Other callers wait in a queue until then. If `work` fails, the
    * next caller gets the same number, unless the document was already sent (`depart`). In that case, the number must
-   * first be confirmed or rolled back. The same holds after a crash, unless the option `hashOf` can tell what has happened.
+   * first be confirmed or rolled back. The same holds after a crash. With the option `hashOf`, the next caller finds out
+   * whether the document was stored, after a crash and after an error.
    *
    * @example
    * await owner.chain('ft', { company: '01' }, async (number) => {
@@ -116,16 +117,19 @@ export class Owner {
       async () => {
         const sequence = new Sequence(this.#caller, this.name, name, options)
         const number = await reserveInChain(sequence, options.hashOf)
-        let hash: string
+        let isMade = false
         try {
-          hash = await work(number)
+          const hash = await work(number)
+          isMade = true
+          await number.link(hash)
         } catch (error) {
-          // The rollback is refused if the document was already sent. Ignore that refusal, because the caller must get
-          // the error of `work`.
-          await number.rollback().catch(() => undefined)
+          // `work` may have stored the document before it failed, so the next call asks `hashOf` if there is one.
+          const mayBeStored = isMade || options.hashOf !== undefined
+          // The caller must get the first error, whatever becomes of the number.
+          if (!number.hasDeparted)
+            await (mayBeStored ? number.depart(HOLDER_LOST) : number.rollback()).catch(() => undefined)
           throw error
         }
-        await number.link(hash)
         return number
       },
       terms,

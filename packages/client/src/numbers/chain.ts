@@ -8,7 +8,7 @@ export const HOLDER_LOST = 'holderLost'
 export interface ChainOptions extends SequenceTerms, Pick<LockOptions, 'waitMs' | 'signal' | 'within'> {
   /**
    * Returns the hash of the stored document that has this number, or null if no document has it. It is called if the
-   * program before has ended in the middle of its document. Without it, the chain then waits for a person.
+   * program before has crashed or failed in the middle of its document. Without it, the chain waits for a person after a crash.
    */
   readonly hashOf?: (number: SequenceNumber) => string | null | PromiseLike<string | null>
 }

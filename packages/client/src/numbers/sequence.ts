@@ -106,6 +106,8 @@ export class Reservation extends Held implements SequenceNumber {
    *   data. The cluster then keeps the number in doubt: neither used nor free.
    */
   staysInDoubt = false
+  /** @internal True once the program has called `depart`. */
+  hasDeparted = false
   /**
    * @internal The other numbers of the same transaction that are confirmed or rolled back together with this number:
    *   see `database/blocks.ts`.
@@ -147,6 +149,7 @@ export class Reservation extends Held implements SequenceNumber {
    */
   async depart(document = '', options: CallOptions = {}): Promise<void> {
     checkOptions('sequence.depart', options, CALL)
+    this.hasDeparted = true
     this.#holding?.giveBack()
     return this.#caller.call({ op: 'sequence.depart', ...this.#number(), document }, options, () => undefined)
   }

@@ -103,6 +103,56 @@ t.test(
   },
 )
 
+t.test('characters that cannot be seen, and a definition alone, excuse no similar name', async (t) => {
+  const { erp, store } = start()
+  store(SCOPE)
+  granted(erp.do({ op: 'sequence.define', name: 'NF', spec: PLAIN }))
+  const branches = ['0101\u00a0', '\ufeff0101', '0101\r', '\uff10101'].map((branch) =>
+    store({ ...SCOPE, branch }),
+  )
+  t.strictSame(new Set([...branches, store(SCOPE, 'nf '), store(SCOPE, 'NF')]), new Set(['sameSpelling']))
+  t.equal(store({ ...SCOPE, seedIfAbsent: '000000' }, 'NF'), '000001')
+})
+
+t.test('a branch is missed where its own company has one, also as the text of a missing value', async (t) => {
+  const { store } = start()
+  store(SCOPE)
+  t.equal(store({ company: '02', branch: '' }), '000001')
+  const slips = [{}, { branch: 'undefined' }, { branch: 'None' }].map((terms) =>
+    store({ company: '01', ...terms }),
+  )
+  t.strictSame(new Set(slips), new Set(['scopeOfCounters']))
+  t.equal(store({ company: '03' }), '000001', 'a further company without branches')
+})
+
+t.test('a counter that was imported without its branch is not passed over', async (t) => {
+  const { erp, store } = start()
+  const scope = { company: '', branch: '' }
+  const reason = 'taken over from the old system'
+  granted(erp.do({ op: 'sequence.set', owner: 'u', name: 'nf', scope, value: '000500', spec: PLAIN, reason }))
+  t.equal(store(SCOPE), 'scopeOfImport')
+  t.strictSame([store({}), store(SCOPE)], ['000501', '000001'], 'a branch beside a counter in use')
+})
+
+t.test('a late seed without its zeros is not ignored', async (t) => {
+  const { store } = start()
+  store(SCOPE)
+  const drawn = ['500', 'NF000500', '0', '000001'].map((seedIfAbsent) => store({ ...SCOPE, seedIfAbsent }))
+  t.strictSame(drawn, ['badSeed', 'badSeed', '000002', '000003'])
+})
+
+t.test('a first draw that omits what the prefix prints is refused', async (t) => {
+  const { store } = start()
+  const spec = { ...PLAIN, prefix: '{branch}-' }
+  t.strictSame([store({ spec }), store({ spec, branch: '7' })], ['scopeOfPrefix', '7-000001'])
+  t.strictSame([store({ spec, branch: '' }), store({ spec })], ['-000001', '-000002'])
+  t.equal(
+    store({ spec: { ...PLAIN, prefix: '8-' }, branch: '8' }),
+    '8-000001',
+    'the prefix that it gets anyway',
+  )
+})
+
 t.test('a counter that never had a used number refuses nothing', async (t) => {
   const { store } = start()
   store({ company: '01', branch: '101' }, 'NF', 'rollback')

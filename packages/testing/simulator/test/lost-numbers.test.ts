@@ -1,5 +1,5 @@
 // What the TypeScript client states with a draw, and what becomes of the number of a program that has ended.
-import { Connector, type SequenceNumber, type TrancaError } from '@tranca/client'
+import { Connector, type Reservation, type SequenceNumber, type TrancaError } from '@tranca/client'
 import t, { type Test } from 'tap'
 import { Outage } from './scene/outage.ts'
 
@@ -70,3 +70,19 @@ for (const [title, answer, expected] of [
     t.strictSame(asked, ['000000001'])
   })
 }
+
+await t.test('a chain asks for a document whose function has failed, unless it was sent', async (t) => {
+  const { program, run } = await start(t)
+  const erp = program('one')
+  await run(erp.owner('ana').sequence('ft').define({}))
+  await run(erp.request({ op: 'sequence.configure', name: 'ft', chained: true }))
+  const chain = (work: (number: Reservation) => Promise<string>) =>
+    run(erp.owner('ana').chain('ft', { hashOf: () => 'stored' }, work))
+  const failure = new Error('the mail was not sent')
+  t.equal(await chain(() => Promise.reject(failure)), failure)
+  t.match(await chain(async () => 'hash 2'), { value: '000000002', previous: 'stored' })
+  t.match(await chain(async () => undefined as never), { code: 'invalid' }, 'a function without a hash')
+  t.match(await chain(async () => 'hash 4'), { value: '000000004', previous: 'stored' })
+  await chain((number) => number.depart('key').then(() => Promise.reject(failure)))
+  t.match(await chain(async () => 'hash 6'), { code: 'chainOpen' })
+})

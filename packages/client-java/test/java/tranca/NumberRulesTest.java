@@ -84,13 +84,18 @@ public final class NumberRulesTest {
     crash(ft);
     tranca.request("sequence.configure", Map.of("name", "ft", "chained", true));
     String said = assertThrows(RefusedException.class, () -> link(null)).getMessage();
-    assertTrue(said, said.endsWith("Pass hashOf to chain, or see: tranca sequence in-doubt"));
+    assertTrue(said, said.endsWith("Pass hashOf to chain, or see: tranca sequence list --in-doubt"));
     assertThrows(NullPointerException.class, () -> link(number -> null));
     assertEquals("stored 01>02", link(number -> Optional.of("stored " + number.text())));
     crash(ft);
     assertEquals("h02>03", link(number -> Optional.empty()));
     assertEquals("malformed", assertThrows(RefusedException.class, () -> ana.chain(ft, Owner.FOREVER, number -> "")).code());
     assertEquals("a refused hash leaves the number in doubt", "h04>05", link(number -> Optional.of("h04")));
+    Owner.Document<RuntimeException> failing = number -> {
+      throw new IllegalStateException();
+    };
+    assertThrows(IllegalStateException.class, () -> ana.chain(ft, Owner.FOREVER, failing, number -> Optional.empty()));
+    assertEquals("a failed document may be stored", "h06>07", link(number -> Optional.of("h06")));
     ana.reserve(ft).depart("key");
     assertEquals("chainOpen", assertThrows(RefusedException.class, () -> link(number -> Optional.empty())).code());
   }

@@ -6,7 +6,7 @@ import { noteIgnoredSettings } from './ignored-settings.ts'
 import { noteSeed, seedOf } from './seeds.ts'
 import type { Counter } from './sequence.ts'
 import type { CounterLookup, Sequences } from './sequences.ts'
-import { checkSlips, type Draw, hasUsedNumber, isSeedLate, lateSeed } from './slips.ts'
+import { checkLateSeedForm, checkSlips, type Draw, hasUsedNumber, isSeedLate, lateSeed } from './slips.ts'
 
 // The steps that `sequence.reserve` and `sequence.next` share: which counter a draw uses, and where a new one begins.
 
@@ -23,7 +23,7 @@ export function placeOfDraw(
   place: CounterLookup,
   draw: Draw,
 ): DrawPlace | Refusal {
-  const slip = checkSlips(sequences, place, draw)
+  const slip = checkSlips(sequences, place, draw) ?? checkLateSeedForm(place, draw)
   if (slip !== undefined) return slip
   if (place.counter === undefined) return { ...place, seed: firstSeedOf(sequences, place, draw) }
   // In an emergency, a sequence that is bound to a database issues numbers that the counter learns of only later.

@@ -1,8 +1,9 @@
 import { expect } from '@tranca/messages'
 import type { RequestOf } from '@tranca/protocol'
+import { withScope } from '@tranca/protocol/internal'
 import { NUMBER_GUARDS_LEVEL } from '../levels.ts'
 import { nameKey, nameOf, namespaceOf } from '../names.ts'
-import { invalid, type Refusal } from '../result.ts'
+import { invalid, type Refusal, refuse } from '../result.ts'
 import { countBetween, isValue } from './digits.ts'
 import { isOfEarlierPeriod } from './seeds.ts'
 import type { Counter, Sequence } from './sequence.ts'
@@ -15,6 +16,9 @@ import { caseVariants, spellingsOf } from './spellings.ts'
 const NAMES_SHOWN_MAX = 5
 /** The number of periods of one company and branch that a check looks at. */
 const PERIODS_MAX = 64
+const FIELDS = ['company', 'branch'] as const
+/** What a missing value becomes when JavaScript, Java or Python turns it into a text. */
+const NOTHING = /^(undefined|null|None)$/
 
 export type Draw = Pick<RequestOf<'sequence.next'>, 'name' | 'scope' | 'spec' | 'seedIfAbsent' | 'omitted'>
 
@@ -26,26 +30,37 @@ export function checkSlips(sequences: Sequences, place: CounterLookup, draw: Dra
 }
 
 function checkFirstDraw(sequences: Sequences, place: CounterLookup, draw: Draw): Refusal | undefined {
-  const { sequence } = place
+  const { sequence, spec } = place
   const isSeeded = draw.seedIfAbsent !== undefined
-  if (sequence === undefined) return isSeeded ? undefined : checkSequenceName(sequences, place)
-  const { company, branch } = scopeOf(place)
-  const isKnown = countersOf(sequences, sequence, company, branch).some(hasUsedNumber)
+  const scope = scopeOf(place)
+  const { company, branch } = scope
+  const isKnown =
+    sequence !== undefined && countersOf(sequences, sequence, company, branch).some(hasUsedNumber)
   if (isKnown || sequences.authorized.has(`${place.sequenceKey}\0${place.scopeKey}`)) return undefined
+  const omitted = FIELDS.filter((field) => draw.omitted?.includes(field) || NOTHING.test(scope[field]))
+  const printed = omitted.find((field) => spec.hasScopePrefix && spec.prefix.includes(`{${field}}`))
+  if (printed !== undefined)
+    return invalid(`scope.${printed}`, scope[printed], expect('scopeOfPrefix', { prefix: spec.prefix }))
+  if (sequence === undefined || sequence.counters.size === 0)
+    return isSeeded ? undefined : checkSequenceName(sequences, place)
   // A seed does not excuse an omitted field, because programs pass their seed with every draw.
-  for (const field of draw.omitted ?? []) {
-    const having = usedCountersWith(sequence, field)
+  for (const field of omitted) {
+    const own =
+      field === 'branch' ? sequences.counters.take(`${sequence.key}\0${company}\0`, '', PERIODS_MAX) : []
+    const having = usedCountersWith(own.some(hasUsedNumber) ? own : sequence.counters.values(), field)
     if (having.length > 0)
-      return invalid(`scope.${field}`, '', expect('scopeOfCounters', { counters: namesOf(having) }))
+      return invalid(`scope.${field}`, scope[field], expect('scopeOfCounters', { counters: namesOf(having) }))
   }
   if (isSeeded) return undefined
+  if (company + branch !== '' && isImportedWithoutScope(sequence))
+    return invalid('scope', `${company}/${branch}`, expect('scopeOfImport'))
   const similar = spellingsOf(company)
     .filter((one) => sequences.counters.lastBelow(`${sequence.key}\0${one}`) !== undefined)
     .flatMap((one) => spellingsOf(branch).flatMap((other) => countersOf(sequences, sequence, one, other)))
     .filter(hasUsedNumber)
   if (similar.length === 0) return undefined
   const field = scopeOf(similar[0]!).company === company ? 'branch' : 'company'
-  return invalid(`scope.${field}`, scopeOf(place)[field], expect('sameSpelling', { names: namesOf(similar) }))
+  return invalid(`scope.${field}`, scope[field], expect('sameSpelling', { names: namesOf(similar) }))
 }
 
 function checkSequenceName({ table }: Sequences, { sequenceKey }: CounterLookup): Refusal | undefined {
@@ -73,6 +88,7 @@ function checkPrefixOfDraw(
   // Only a library that sends `omitted` leaves the prefix empty if its program has stated none.
   if (omitted === undefined || sequence === undefined || want === '' || want === sequence.spec.prefix)
     return undefined
+  if (want === withScope(sequence.spec, scopeOf(place)).prefix) return undefined
   if (sequence.formerPrefixes.includes(want) || sequence.pastPrefixes.includes(want)) return undefined
   if (sequences.authorized.has(`${place.sequenceKey}\0${place.scopeKey}`)) return undefined
   const { company, branch } = scopeOf(place)
@@ -109,6 +125,17 @@ export function isSeedLate(
   )
 }
 
+/** Refuses a seed that is no number of the sequence, such as one without its zeros, where a late seed would be refused. */
+export function checkLateSeedForm({ counter, spec }: CounterLookup, draw: Draw): Refusal | undefined {
+  const { seedIfAbsent: seed, omitted } = draw
+  if (counter?.isUnseeded !== true || omitted === undefined || seed === undefined) return undefined
+  const { digits, width } = spec
+  // A period without documents has no largest number, so its seed may be empty or zero.
+  return /^0*$/.test(seed) || isValue(seed, digits, width)
+    ? undefined
+    : refuse('badSeed', { seed, digits, width })
+}
+
 export function lateSeed(place: CounterLookup, { name, seedIfAbsent: seed }: Draw): Refusal {
   const counter = { namespace: namespaceOf(place.sequenceKey), name, ...scopeOf(place) }
   return invalid(
@@ -131,15 +158,23 @@ function countersOf({ counters }: Sequences, { key }: Sequence, company: string,
   return latest === undefined ? [] : [latest, ...counters.take(`${parent}\0`, '', PERIODS_MAX)]
 }
 
-/** Returns the used counters of a sequence if all of them have this field, and otherwise none. */
-function usedCountersWith({ counters }: Sequence, field: 'company' | 'branch'): Counter[] {
+/** Returns the used ones of these counters if all of those have this field, and otherwise none. */
+function usedCountersWith(counters: Iterable<Counter>, field: 'company' | 'branch'): Counter[] {
   const found: Counter[] = []
-  for (const counter of counters.values()) {
+  for (const counter of counters) {
     if (!hasUsedNumber(counter)) continue
     if (scopeOf(counter)[field] === '') return []
     found.push(counter)
   }
   return found
+}
+
+/** Returns true if the only counter was imported without a company and branch, and nobody has drawn from it. */
+function isImportedWithoutScope({ counters }: Sequence): boolean {
+  const only = counters.size === 1 ? counters.values().next().value : undefined
+  return (
+    only?.jumpedFrom === '' && hasUsedNumber(only) && FIELDS.every((field) => scopeOf(only)[field] === '')
+  )
 }
 
 /** Lists the companies and branches of counters. They are sorted, because members may know them in different orders. */

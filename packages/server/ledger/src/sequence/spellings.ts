@@ -5,11 +5,15 @@ const ZEROS_MAX = 12
 /** The number of ways to write the beginning of a name that a search follows at once. */
 const VARIANTS_MAX = 16
 
-/** Returns the names that differ from `name` at most by their Unicode form and their leading zeros. */
+/** The soft hyphen, the characters without a width, and the byte order mark. */
+const INVISIBLE = /[\u00ad\u200b-\u200f\u2060\ufeff]/g
+
+/** Returns the names that differ from `name` at most by Unicode form, leading zeros, and characters that cannot be seen. */
 export function spellingsOf(name: string): string[] {
   if (name === '') return ['']
-  const bare = name.replace(/^0+(?=.)/, '')
-  const forms = new Set([bare, bare.normalize('NFC'), bare.normalize('NFD')])
+  const visible = name.normalize('NFKC').replace(INVISIBLE, '').trim()
+  const bare = [name, visible].map((one) => one.replace(/^0+(?=.)/, ''))
+  const forms = new Set(bare.flatMap((one) => [one, one.normalize('NFC'), one.normalize('NFD')]))
   return [...forms].flatMap((form) =>
     Array.from({ length: ZEROS_MAX + 1 }, (_, zeros) => '0'.repeat(zeros) + form),
   )

@@ -103,10 +103,13 @@ const en = {
   distinctParts: 'each name once in a bundle',
   scopeOfCounters:
     'a value, as all counters of this sequence have one ({counters}). For a further counter without it, pass an empty text',
+  scopeOfPrefix: "a value, as the prefix '{prefix}' prints it. For a counter without it, pass an empty text",
+  scopeOfImport:
+    'no company or branch, as the imported counter has none. Import it again with them, or pass a seed for a further counter',
   sameSpelling:
     'the spelling that is in use ({names}). If you mean a further counter, pass a seed with its first draw; zero begins at the start',
   prefixOfSequence:
-    "the prefix of the sequence, '{prefix}'. To change it, or to add the placeholder for the company or branch, run: tranca sequence configure {name:arg} --number-prefix PREFIX{namespace:options}",
+    "the prefix of the sequence, '{prefix}', or no prefix in the spec. To change it, or to add the placeholder for the company or branch, run: tranca sequence configure {name:arg} --number-prefix PREFIX{namespace:options}",
   seedInTime:
     'at most {last}, because this counter has begun without a seed. Look for numbers that are on two documents, and then run: tranca sequence set {name:arg} {seed}{company:options}{branch:options}{period:options}{namespace:options} --reason seed',
   statedOffset:
@@ -286,10 +289,14 @@ const ptBr = {
   distinctParts: 'cada nome uma só vez no pacote de pedidos',
   scopeOfCounters:
     'um valor, pois todos os contadores desta sequência têm um ({counters}). Para mais um contador sem esse campo, passe um texto vazio',
+  scopeOfPrefix:
+    "um valor, pois o prefixo '{prefix}' o imprime. Para um contador sem esse campo, passe um texto vazio",
+  scopeOfImport:
+    'nenhuma empresa ou filial, pois o contador importado não as tem. Importe-o de novo com elas, ou passe uma semente para mais um contador',
   sameSpelling:
     'a grafia que está em uso ({names}). Se você quer mais um contador, passe uma semente no primeiro número dele; zero começa no início',
   prefixOfSequence:
-    "o prefixo da sequência, '{prefix}'. Para mudá-lo, ou incluir o marcador da empresa ou da filial, execute: tranca sequence configure {name:arg} --number-prefix PREFIXO{namespace:options}",
+    "o prefixo da sequência, '{prefix}', ou nenhum prefixo no spec. Para mudá-lo, ou incluir o marcador da empresa ou da filial, execute: tranca sequence configure {name:arg} --number-prefix PREFIXO{namespace:options}",
   seedInTime:
     'no máximo {last}, porque este contador começou sem semente. Procure números que estejam em dois documentos, e depois execute: tranca sequence set {name:arg} {seed}{company:options}{branch:options}{period:options}{namespace:options} --reason seed',
   statedOffset:

@@ -258,7 +258,7 @@ public final class Owner implements AutoCloseable {
     return chain(sequence, wait, document, null);
   }
 
-  /** The same, and the chain goes on after a crash: `hashOf` says what became of the document that was being made. */
+  /** The same, and the chain goes on after a crash. After a crash or an error, `hashOf` says whether the document was stored. */
   public <E extends Exception> ReservedNumber chain(Sequence sequence, Duration wait, Document<E> document, StoredHash<E> hashOf)
       throws E {
     Map<String, Object> scope = Fields.of(sequence.fields.get("scope"));
@@ -267,11 +267,14 @@ public final class Owner implements AutoCloseable {
     // The lock guards the chain in the cluster, and no rows, so it is also right inside a transaction.
     return reentrant(false).withLock(LockRequest.of(queue).waitAtMost(wait).guardsRows(false), lock -> {
       try (ReservedNumber number = reserveInChain(sequence, hashOf)) {
-        String hash = document.make(number);
+        boolean isMade = false;
         try {
+          String hash = document.make(number);
+          isMade = true;
           number.link(hash);
-        } catch (RuntimeException error) {
-          number.keepInDoubt(HOLDER_LOST, error);
+        } catch (Throwable error) {
+          // A document that has failed may be stored, so the next call asks `hashOf` if there is one.
+          if (isMade || hashOf != null) number.keepInDoubt(HOLDER_LOST, error);
           throw error;
         }
         return number;

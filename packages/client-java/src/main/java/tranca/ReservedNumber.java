@@ -130,8 +130,8 @@ public final class ReservedNumber implements AutoCloseable, Holdable {
     return fields.get("id");
   }
 
-  /** Puts the number of a stored document in doubt, after `error` has kept it from being confirmed. Closing then leaves it so. */
-  void keepInDoubt(String document, RuntimeException error) {
+  /** Puts the number of a document that may be stored in doubt, after `error` has kept it from being confirmed. Closing then leaves it so. */
+  void keepInDoubt(String document, Throwable error) {
     try {
       if (!hasDeparted && !isSettled) depart(document);
     } catch (TrancaException failure) {
