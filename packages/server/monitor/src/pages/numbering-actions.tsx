@@ -7,7 +7,10 @@ import { useMonitor } from './context.ts'
 import { counterName, scopeOf } from './counter-scope.ts'
 
 /** Such as "nf, company 01, branch 0101, namespace production". */
-function placeOf(counter: Pick<Counter, 'namespace' | 'name' | 'scope'>, words: Parameters<typeof counterName>[1]): string {
+function placeOf(
+  counter: Pick<Counter, 'namespace' | 'name' | 'scope'>,
+  words: Parameters<typeof counterName>[1],
+): string {
   return `${counterName(counter, words)}, namespace ${counter.namespace}`
 }
 
@@ -151,7 +154,10 @@ export function GapDialog({
 }
 
 /** Describes the `document` of a number in doubt: its key, or the cluster's mark for a program that has ended. */
-export function documentText(document: string, words: { holderLost: string; settleDocument: (key: string) => string }): string {
+export function documentText(
+  document: string,
+  words: { holderLost: string; settleDocument: (key: string) => string },
+): string {
   return document === 'holderLost' ? words.holderLost : words.settleDocument(document)
 }
 
