@@ -250,11 +250,11 @@ await t.test('pruning keeps new rows, tombstones and the largest number', async 
   t.strictSame(rows.map(({ row }) => row).sort(), ['# 0', '000001 9', '000003 0', '000004 0'])
 })
 
-await t.test('a program that confirms after its COMMIT does not stall, and the cluster warns', async (t) => {
+await t.test('a program that reuses numbers does not stall, and the cluster warns', async (t) => {
   const erp = await openErp(t)
   await erp.pool.query('CREATE UNIQUE INDEX ON invoice (number)')
   const [dying, living] = [await erp.server(), await erp.server()]
-  await dying.insert((await dying.sequence.reserve()).text)
+  await dying.insert((await dying.sequence.reserve({ reuse: true })).text)
   await dying.session.close()
   let failures = 0
   for (let order = 0; order < 50; order++) {
@@ -279,7 +279,7 @@ await t.test(
     const erp = await openErp(t)
     const session = await erp.session()
     const sequence = session.owner('u').sequence('nf', { company: '01', branch: '01  ', spec })
-    await sequence.define(spec)
+    await sequence.define({ ...spec, utcOffsetMinutes: -180 })
     const ranges = [
       { prefix: 'B', from: '000201', to: '000300', validFrom: '2020-01-01', validUntil: '2999-01-01' },
     ]

@@ -137,7 +137,7 @@ t.test('a counter that was imported without its branch is not passed over', asyn
 t.test('a late seed without its zeros is not ignored', async (t) => {
   const { store } = start()
   store(SCOPE)
-  const drawn = ['500', 'NF000500', '0', '000001'].map((seedIfAbsent) => store({ ...SCOPE, seedIfAbsent }))
+  const drawn = ['500', 'NF000500', '1', 'NF000002'].map((seedIfAbsent) => store({ ...SCOPE, seedIfAbsent }))
   t.strictSame(drawn, ['badSeed', 'badSeed', '000002', '000003'])
 })
 

@@ -23,7 +23,7 @@ export function placeOfDraw(
   place: CounterLookup,
   draw: Draw,
 ): DrawPlace | Refusal {
-  const slip = checkSlips(sequences, place, draw) ?? checkLateSeedForm(place, draw)
+  const slip = checkSlips(sequences, place, draw) ?? checkLateSeedForm(sequences, place, draw)
   if (slip !== undefined) return slip
   if (place.counter === undefined) return { ...place, seed: firstSeedOf(sequences, place, draw) }
   // In an emergency, a sequence that is bound to a database issues numbers that the counter learns of only later.

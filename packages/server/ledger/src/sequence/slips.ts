@@ -125,15 +125,19 @@ export function isSeedLate(
   )
 }
 
-/** Refuses a seed that is no number of the sequence, such as one without its zeros, where a late seed would be refused. */
-export function checkLateSeedForm({ counter, spec }: CounterLookup, draw: Draw): Refusal | undefined {
-  const { seedIfAbsent: seed, omitted } = draw
-  if (counter?.isUnseeded !== true || omitted === undefined || seed === undefined) return undefined
-  const { digits, width } = spec
-  // A period without documents has no largest number, so its seed may be empty or zero.
-  return /^0*$/.test(seed) || isValue(seed, digits, width)
-    ? undefined
-    : refuse('badSeed', { seed, digits, width })
+/** Refuses a late seed that lacks its zeros or has its prefix. Such a seed would otherwise be ignored. */
+export function checkLateSeedForm(
+  sequences: Sequences,
+  place: CounterLookup,
+  draw: Draw,
+): Refusal | undefined {
+  const { seedIfAbsent: seed } = draw
+  const { digits, width } = place.spec
+  if (seed === undefined || seed.length === width) return undefined
+  const meant = seed.trim().slice(-width).padStart(width, '0')
+  return isSeedLate(sequences, place, { ...draw, seedIfAbsent: meant })
+    ? refuse('badSeed', { seed, digits, width })
+    : undefined
 }
 
 export function lateSeed(place: CounterLookup, { name, seedIfAbsent: seed }: Draw): Refusal {
