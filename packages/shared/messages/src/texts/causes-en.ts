@@ -71,7 +71,7 @@ export const causesEn = {
   'cause.chainOpen':
     "'{name}' is chained, and document {value} of {client} is not confirmed yet (id {id}). If that program has ended, look for the document. If it is stored: tranca sequence confirm {name:arg} {value:arg} --id {id:arg} --hash HASH{scope:options} ; if not: tranca sequence rollback {name:arg} {value:arg} --id {id:arg}{scope:options} --evidence TEXT",
   'cause.needsHash':
-    "'{name}' is chained, so a number needs its hash: tranca sequence confirm {name:arg} NUMBER --id ID --hash HASH",
+    "'{name}' is chained: confirm the number with 'tranca sequence confirm', and give it --id and --hash.",
   'cause.reportTooLong': "The report of '{name}' is too long ({length} characters). Ask for one period.",
   'cause.notHeld': "Nobody holds '{name}'. Check the name and the namespace.",
   'cause.upgrade': 'Others share this lock, so it cannot become exclusive. Release it first.',

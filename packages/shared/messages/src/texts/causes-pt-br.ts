@@ -72,7 +72,7 @@ export const causesPtBr: Readonly<Record<keyof typeof causesEn, string>> = {
   'cause.chainOpen':
     "'{name}' é encadeada, e o documento {value} de {client} ainda não foi confirmado (id {id}). Se esse programa terminou, procure o documento. Se ele está gravado: tranca sequence confirm {name:arg} {value:arg} --id {id:arg} --hash HASH{scope:options} ; se não está: tranca sequence rollback {name:arg} {value:arg} --id {id:arg}{scope:options} --evidence TEXTO",
   'cause.needsHash':
-    "'{name}' é encadeada, então o número precisa do hash: tranca sequence confirm {name:arg} NÚMERO --id ID --hash HASH",
+    "'{name}' é encadeada: confirme o número com 'tranca sequence confirm', e informe --id e --hash.",
   'cause.reportTooLong': "O relatório de '{name}' é longo demais ({length} caracteres). Peça um período.",
   'cause.notHeld': "Ninguém está com '{name}'. Confira o nome e o namespace (--namespace).",
   'cause.upgrade': 'Outros compartilham esta trava, por isso ela não pode ficar exclusiva. Libere-a antes.',
