@@ -173,7 +173,7 @@ await t.test('the lease of a script is the life of its session, and it can renew
   const request = new IncomingMessage(new Socket())
   const { 'tranca-session': _, ...headers } = sent()
   request.headers = headers
-  request.push('{"names": ["A"], "leaseMs": 60000, "waitMs": 60000}')
+  request.push('{"names": ["A"], "namespace": "erp", "leaseMs": 60000, "waitMs": 60000}')
   request.push(null)
   request.complete = true
   const response = new ServerResponse(request)

@@ -1,5 +1,5 @@
 import { type Admin, type NameScope, RefusedError } from '@tranca/client'
-import { scopedName } from '@tranca/client/internal'
+import { HOLDER_LOST, scopedName } from '@tranca/client/internal'
 import { badField } from '@tranca/http'
 import { expect } from '@tranca/messages'
 import type { Change } from '@tranca/protocol'
@@ -197,7 +197,8 @@ async function lookUp(holder: Holder, holding: Holding): Promise<boolean> {
       const found = await admin.request({ op: 'sequence.lookup', namespace, ...number })
       // A number is still held if it is reserved, or if it is in doubt because its document was sent. A number in doubt
       // without a document has lost its holder.
-      const isOpen = found.state === 'reserved' || (found.state === 'inDoubt' && found.document !== undefined)
+      const isSent = found.state === 'inDoubt' && (found.document ?? HOLDER_LOST) !== HOLDER_LOST
+      const isOpen = found.state === 'reserved' || isSent
       return isOpen && found.id === id && isOwn(found)
     }
   }
@@ -211,7 +212,8 @@ export function isTaking({ kind, reason }: Change): boolean {
   return (
     kind === 'holding.taken' ||
     kind === 'license.revoked' ||
-    (kind === 'sequence.returned' && reason === 'expired')
+    (kind === 'sequence.returned' && reason === 'expired') ||
+    (kind === 'sequence.departed' && reason === HOLDER_LOST)
   )
 }
 

@@ -56,7 +56,8 @@ const contents = {
   'sequence.departed': {
     ...sequence,
     value: 'the number',
-    reason: 'the key of its document; empty if the number is in doubt because its holder was lost',
+    reason:
+      'the key of its document; `holderLost`, or empty for a number of a database, if its holder was lost',
   },
   'sequence.confirmed': { ...sequence, value: 'the number' },
   'sequence.returned': {
