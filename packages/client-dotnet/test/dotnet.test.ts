@@ -106,7 +106,9 @@ for (const { name, missing, compile } of compilers) {
     for (const [page, main] of Object.entries(examples)) {
       t.match(await say(main), /^\S+ \d{9}\n$/, page)
     }
-    const example = (manual: Manual) => exampleOf(manual, 'README.md', database)
+    // The old sample counts in another namespace, so it needs a table of its own.
+    const oldDatabase = await createDatabase()
+    const example = (manual: Manual) => exampleOf(manual, 'README.md', oldDatabase)
     await tryOldSample(t, 'dotnet-readme', example, async (t, code) => {
       const old = t.testdir({ 'Example.cs': code })
       const [command, ...program] = await compile(old, [sources[0]!, join(old, 'Example.cs')])
