@@ -166,6 +166,8 @@ function cureOf(operation: string, cause: string, detail: Detail): string {
     return `: the sequence has ${detail.have}, not ${detail.want}. Correct the spec, or leave it out`
   if (cause === 'overflow')
     return `: no number is left after ${detail.last}. Use a wider sequence with another name`
+  if (cause === 'inDoubt' && operation === 'sequence.rollback')
+    return ': if no document has this number, say how you know that in the option evidence'
   if (cause === 'codesExceeded') return `: the limit codesMax is ${detail.max}`
   if (cause === 'periodClosed') return `: an administrator has closed the period ${detail.period}`
   const takesSpec = operation === 'sequence.reserve' || operation === 'sequence.next'

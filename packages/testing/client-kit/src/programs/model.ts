@@ -3,8 +3,11 @@ import { isDetectable, mayBeInCycle } from './deadlock.ts'
 import { permitsTotal, roundingMs, unitsTotal } from './program.ts'
 import { fact, type View } from './view.ts'
 
-/** The codes with which a handle says that it was lost before its release. `notReserved`: another has confirmed its number since. */
-export const lossCodes = ['notHolder', 'unknownGrant', 'reservationLost', 'notReserved']
+/**
+ * The codes with which a handle says that it was lost before its release. `notReserved`: another has confirmed its number
+ * since. `inDoubt`: the number has outlived its session, so its rollback needs evidence.
+ */
+export const lossCodes = ['notHolder', 'unknownGrant', 'reservationLost', 'notReserved', 'inDoubt']
 
 /** Something that may take things away, or end waits, until the round is over. */
 interface Disturbance {
