@@ -100,7 +100,7 @@ await t.test('numbers that were entered again are accepted alone, and the rest i
     stderr: /on documents now: 3/,
   })
   t.strictSame(await missing(), ['nf/01 001..002', 'nf/01 006..009', ...all.slice(1)])
-  t.equal((await inErp('lookup', 'nf', '4', '--company', '01')).stderr, '')
+  t.equal((await inErp('lookup', 'nf', '4', '--company', '01')).stderr, "Counter: 'nf' (company 01).\n")
   await inErp('declare', 'nf', '--lost', '--yes', '--company', '01', ...why)
   const report = JSON.parse((await inErp('report', 'nf', '--company', '01')).stdout)
   t.strictSame([report.confirmed, report.gaps.length, report.missing], [3, 2, undefined])

@@ -178,8 +178,8 @@ await t.test('with a database left out, only the counters without a trace of it 
 
 await t.test('a command that needs the period says how to give it', async (t) => {
   t.match(await ask('sequence', 'report', 'yearly', '--branch', '01', '-n', 'shop'), {
-    code: exitCodes.usage,
-    stderr: /The period is missing.*--period\s2026/s,
+    code: exitCodes.refused,
+    stderr: "--company '' --branch 01 --period 2025",
   })
 })
 

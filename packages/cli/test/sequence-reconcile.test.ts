@@ -514,14 +514,19 @@ await t.test('gaps that only an omitted company or branch hides are mentioned', 
   const nf = counter('omitted', {}, { company: '01', branch: '0101' })
   await nf.use(1)
   await nf.set('000005')
+  const gaps = (...options: string[]) => tranca(['sequence', 'gaps', 'omitted', ...options], here)
+  for (const options of [
+    ['--company', '01'],
+    ['--branch', '0101', ...exportOptions],
+    ['--company', '01', '--branch', '0102'],
+  ])
+    t.match(await gaps(...options), { code: 1, stderr: '--company 01 --branch 0101' }, 'no such counter')
+  await counter('omitted', {}, { company: '01', branch: '' }).use(1)
   const warns = async (...options: string[]) => {
-    const { code, stderr } = await tranca(['sequence', 'gaps', 'omitted', ...options], here)
+    const { code, stderr } = await gaps(...options)
     t.equal(code, 0)
     return stderr.includes('Give both --company and --branch')
   }
   t.ok(await warns('--company', '01'))
-  t.ok(await warns('--branch', '0101', ...exportOptions))
-  t.notOk(await warns('--company', '02'))
-  t.notOk(await warns('--company', '01', '--branch', '0102'))
   t.notOk(await warns('--company', '01', '--branch', '0101'))
 })
