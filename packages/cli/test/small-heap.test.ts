@@ -53,7 +53,13 @@ await t.test(
     const [retail, staging] = [await ownerIn('retail'), await ownerIn('staging')]
     const receipt = (owner: typeof retail, day: number, till: number) => {
       const period = new Date(Date.UTC(2026, 0, 1 + day)).toISOString().slice(0, 10)
-      return owner.sequence('receipt', { spec: { ...spec, reset: 'day' }, branch: `${till}`, period }).next()
+      return owner
+        .sequence('receipt', {
+          spec: { ...spec, reset: 'day', utcOffsetMinutes: -180 },
+          branch: `${till}`,
+          period,
+        })
+        .next()
     }
     await receipt(staging, 0, 0)
     for (let day = 0; day < 240; day += 1) await times(100, (till) => receipt(retail, day, till))

@@ -79,7 +79,7 @@ const others =
   license metric, license assign, license unassign, license release, license borrow, license token, license return,
   license check-token, host cores, key install, key borrow-keypair, key refresh, key emergency, key release, activate,
   request, usage send, site add, site delegate, site recall, site remove, site join, site run, site status, dev, init,
-  join, node start, node supervise, node repair, service install, service remove, service status, gateway, gate,
+  join, node start, node supervise, node repair, node protect, service install, service remove, service status, gateway, gate,
   cert init, cert client, cert member, cert revoke, cert allow, cert renew, cert authority begin, cert authority finish,
   token new, user add, user passwd, user remove, user test, restore, completion`.split(/,\s+/)
 
@@ -254,7 +254,7 @@ await t.test('a list covers all namespaces only for a person who has chosen none
     t.equal((await tranca(`${list} -n production`)).out, '')
     t.equal((await tranca(list, undefined, { TRANCA_NAMESPACE: 'production' })).out, '')
   }
-  await prepare('lock acquire month-end')
+  await prepare('lock acquire month-end -n production')
   const { out, err } = await tranca('lock list --limit 1')
   t.notMatch(out, 'month-end')
   t.match(err, /\b1\b.*\b2\b/)

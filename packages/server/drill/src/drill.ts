@@ -130,8 +130,11 @@ async function measure(options: DrillOptions, run: Run): Promise<Measured> {
   const { term } = watch.status
   const absences: Fault[] = []
   const noteHardlock = () => {
-    const last = load.log.silences.at(-1)
-    if (last?.after === watch.status.node && last.hardlock === 'unknown') last.hardlock = watch.hardlock
+    // Further silences under the same leader may have followed the one in which it took over.
+    for (const silence of load.log.silences.toReversed()) {
+      if (silence.after !== watch.status.node) return
+      if (silence.hardlock === 'unknown') silence.hardlock = watch.hardlock
+    }
   }
   const ended = new AbortController()
   const following = watch.follow(ended.signal, (gone) => {
