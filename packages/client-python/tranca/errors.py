@@ -6,6 +6,12 @@ __all__: "list[str]" = []
 # A message shows only the first item of a list whose text is longer than this.
 LIST_TEXT_MAX = 300
 
+_CURES = {
+    "badSeed": ": pad the seed with zeros to that width, and leave out the prefix",
+    "definitionDiffers": ": correct the spec, or leave it out",
+    "overflow": ": use a wider sequence with another name, and the last number as its seed",
+}
+
 
 class TrancaError(Exception):
     """The base of all: `code` is the protocol's word."""
@@ -51,6 +57,7 @@ class Refused(TrancaError):
         if cause == "chainOpen" and isinstance(detail, dict) and detail.get("inDoubt") is True:
             message += f": it is unknown whether document {detail.get('value')} was stored."
             message += " Pass hash_of to chain, or see: tranca sequence list --in-doubt"
+        message += _CURES.get(cause, "")
         if cause == "levelTooLow" and isinstance(detail, dict) and "needs" in detail:
             message += ": upgrade all members before the libraries. An administrator begins with: tranca upgrade check"
         super().__init__(cause, message + hint)

@@ -165,7 +165,7 @@ function cureOf(operation: string, cause: string, detail: Detail): string {
   if (cause === 'definitionDiffers' && 'have' in detail)
     return `: the sequence has ${detail.have}, not ${detail.want}. Correct the spec, or leave it out`
   if (cause === 'overflow')
-    return `: no number is left after ${detail.last}. Use a wider sequence with another name`
+    return `: no number is left after ${detail.last}. Use a wider sequence with another name, and that number as its seed`
   if (cause === 'inDoubt' && operation === 'sequence.rollback')
     return ': if no document has this number, say how you know that in the option evidence'
   if (cause === 'codesExceeded') return `: the limit codesMax is ${detail.max}`

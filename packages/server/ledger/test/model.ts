@@ -1054,7 +1054,8 @@ export class Model {
         if (isChained && database !== undefined) return invalid('name', plain, 'unchainedInDatabase')
         if (isChained && operation.confirm !== undefined) return refuse('needsHash', { name: plain })
         const before = isChained ? this.#openIn(counter) : undefined
-        if (before !== undefined) return refuse('chainOpen', { name: plain, ...before })
+        if (before !== undefined)
+          return refuse('chainOpen', { name: plain, ...before, namespace: session.namespace, ...scope })
         const ranges = this.ranges.get(`${key} ${scope.company} ${scope.branch}`)
         const drawn = ranges && this.#draw(ranges, spec, counter, fresh())
         if (drawn !== undefined && 'cause' in drawn) {

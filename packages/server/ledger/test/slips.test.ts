@@ -121,7 +121,8 @@ t.test('a branch is missed where its own company has one, also as the text of a 
   const slips = [{}, { branch: 'undefined' }, { branch: 'None' }].map((terms) =>
     store({ company: '01', ...terms }),
   )
-  t.strictSame(new Set(slips), new Set(['scopeOfCounters']))
+  t.strictSame(slips, ['scopeOfCounters', 'realScope', 'realScope'])
+  t.equal(store({ company: '02', branch: 'null' }), 'realScope')
   t.equal(store({ company: '03' }), '000001', 'a further company without branches')
 })
 
@@ -131,14 +132,21 @@ t.test('a counter that was imported without its branch is not passed over', asyn
   const reason = 'taken over from the old system'
   granted(erp.do({ op: 'sequence.set', owner: 'u', name: 'nf', scope, value: '000500', spec: PLAIN, reason }))
   t.equal(store(SCOPE), 'scopeOfImport')
+  const part = { ...scope, company: '01' }
+  granted(
+    erp.do({ op: 'sequence.set', owner: 'u', name: 'ct', scope: part, value: '000500', spec: PLAIN, reason }),
+  )
+  t.strictSame([store(SCOPE, 'ct'), store({ ...SCOPE, company: '02' }, 'ct')], ['scopeOfImport', '000001'])
   t.strictSame([store({}), store(SCOPE)], ['000501', '000001'], 'a branch beside a counter in use')
 })
 
 t.test('a late seed without its zeros is not ignored', async (t) => {
   const { store } = start()
   store(SCOPE)
-  const drawn = ['500', 'NF000500', '1', 'NF000002'].map((seedIfAbsent) => store({ ...SCOPE, seedIfAbsent }))
-  t.strictSame(drawn, ['badSeed', 'badSeed', '000002', '000003'])
+  const drawn = ['500', 'NF500', '1.500', '1', 'NF000002'].map((seedIfAbsent) =>
+    store({ ...SCOPE, seedIfAbsent }),
+  )
+  t.strictSame(drawn, ['badSeed', 'badSeed', 'badSeed', '000002', '000003'])
 })
 
 t.test('a first draw that omits what the prefix prints is refused', async (t) => {

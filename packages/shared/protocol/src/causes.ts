@@ -42,7 +42,7 @@ export const ledgerCauses = {
   rangeExpired: 'The last day of the authorized range is over, and there is no other range. `{name, last}`',
   badFiling: 'The declaration of the gap cannot go from its state to this one. `{gap, is, wanted}`',
   chainOpen:
-    'The sequence is chained, and the document before is not confirmed yet. `{name, value, id, inDoubt, client}`',
+    'The sequence is chained, and the document before is not confirmed yet. `{name, value, id, inDoubt, client, namespace, company, branch, period}`',
   needsHash:
     'The sequence is chained. Confirm the number with `sequence.link` and the hash of its document. `{name}`',
   reportTooLong: 'The report does not fit into one answer. `{name, length, max}`',

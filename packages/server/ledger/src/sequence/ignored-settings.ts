@@ -1,8 +1,10 @@
+import { withScope } from '@tranca/protocol/internal'
 import type { SequenceSpec } from '../contract.ts'
 import type { Core } from '../core.ts'
 import type { Session } from '../graph.ts'
 import type { IgnoredSettings } from './period-rows.ts'
 import type { Counter } from './sequence.ts'
+import { scopeOf } from './sequences.ts'
 
 // The definition (`spec`) that a client sends with a request for a number never changes an existing sequence. If that
 // definition would produce different numbers or prefixes, this file records the difference as a warning for the
@@ -33,7 +35,11 @@ export function noteIgnoredSettings(
   want: SequenceSpec,
 ): void {
   const { prefix, start, reset, utcOffsetMinutes } = counter.sequence.spec
-  if (want.prefix !== prefix && want.prefix !== '') note(core, session, counter, 'prefix', want.prefix)
+  const isOther =
+    want.prefix !== prefix &&
+    want.prefix !== '' &&
+    want.prefix !== withScope(counter.sequence.spec, scopeOf(counter)).prefix
+  if (isOther) note(core, session, counter, 'prefix', want.prefix)
   if (reset === 'never') return
   if (want.start !== start) note(core, session, counter, 'start', want.start)
   if (want.utcOffsetMinutes !== utcOffsetMinutes && want.utcOffsetMinutes !== UTC_OFFSET_DEFAULT)

@@ -9,6 +9,7 @@ import { blocksNewCounters, type Core } from '../core.ts'
 import { Claims } from '../database/claims.ts'
 import { Databases } from '../database/databases.ts'
 import type { Session } from '../graph.ts'
+import { NUMBER_GUARDS_LEVEL } from '../levels.ts'
 import { REASON_LENGTH_MAX, SET_ASIDE_MAX } from '../limits.ts'
 import { isName, nameKey, nameOf, namespaceOf, withoutBlankEnds } from '../names.ts'
 import { Closures } from '../removal/closures.ts'
@@ -219,13 +220,23 @@ export class Sequences {
    */
   checkChain(name: string, { sequence, counter }: CounterLookup): Refusal | undefined {
     if (sequence?.isChained !== true || counter === undefined) return undefined
+    // The commands that the refusal's text suggests must name the counter.
+    const where = () =>
+      this.core.level >= NUMBER_GUARDS_LEVEL && { namespace: namespaceOf(counter.key), ...scopeOf(counter) }
     let reservation: Reservation | undefined
     for (const one of counter.reserved.values()) {
       if (reservation === undefined || one.order < reservation.order) reservation = one
     }
     if (reservation !== undefined) {
       const { value, order: id, owner } = reservation
-      return refuse('chainOpen', { name, value, id, inDoubt: false, client: owner.session.client })
+      return refuse('chainOpen', {
+        name,
+        value,
+        id,
+        inDoubt: false,
+        client: owner.session.client,
+        ...where(),
+      })
     }
     if (counter.inDoubt === 0) return undefined
     const inDoubt = this.doubts.of(counter)
@@ -236,6 +247,7 @@ export class Sequences {
       id: doubt.id,
       inDoubt: true,
       client: doubt.client,
+      ...where(),
     })
   }
 

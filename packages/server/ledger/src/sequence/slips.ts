@@ -18,7 +18,7 @@ const NAMES_SHOWN_MAX = 5
 const PERIODS_MAX = 64
 const FIELDS = ['company', 'branch'] as const
 /** What a missing value becomes when JavaScript, Java or Python turns it into a text. */
-const NOTHING = /^(undefined|null|None)$/
+const NOTHING = /^(undefined|null|None|NaN|\[object Object\])$/
 
 export type Draw = Pick<RequestOf<'sequence.next'>, 'name' | 'scope' | 'spec' | 'seedIfAbsent' | 'omitted'>
 
@@ -37,22 +37,25 @@ function checkFirstDraw(sequences: Sequences, place: CounterLookup, draw: Draw):
   const isKnown =
     sequence !== undefined && countersOf(sequences, sequence, company, branch).some(hasUsedNumber)
   if (isKnown || sequences.authorized.has(`${place.sequenceKey}\0${place.scopeKey}`)) return undefined
-  const omitted = FIELDS.filter((field) => draw.omitted?.includes(field) || NOTHING.test(scope[field]))
+  const missing = FIELDS.find((field) => NOTHING.test(scope[field]))
+  if (missing !== undefined) return invalid(`scope.${missing}`, scope[missing], expect('realScope'))
+  const { omitted = [] } = draw
   const printed = omitted.find((field) => spec.hasScopePrefix && spec.prefix.includes(`{${field}}`))
   if (printed !== undefined)
     return invalid(`scope.${printed}`, scope[printed], expect('scopeOfPrefix', { prefix: spec.prefix }))
   if (sequence === undefined || sequence.counters.size === 0)
     return isSeeded ? undefined : checkSequenceName(sequences, place)
+  const own = sequences.counters.take(`${sequence.key}\0${company}\0`, '', PERIODS_MAX)
   // A seed does not excuse an omitted field, because programs pass their seed with every draw.
   for (const field of omitted) {
-    const own =
-      field === 'branch' ? sequences.counters.take(`${sequence.key}\0${company}\0`, '', PERIODS_MAX) : []
-    const having = usedCountersWith(own.some(hasUsedNumber) ? own : sequence.counters.values(), field)
+    const isOwn = field === 'branch' && own.some(hasUsedNumber)
+    const having = usedCountersWith(isOwn ? own : sequence.counters.values(), field)
     if (having.length > 0)
       return invalid(`scope.${field}`, scope[field], expect('scopeOfCounters', { counters: namesOf(having) }))
   }
   if (isSeeded) return undefined
-  if (company + branch !== '' && isImportedWithoutScope(sequence))
+  const nearest = sequence.counters.size === 1 ? [...sequence.counters.values()] : own
+  if (nearest.length === 1 && isImportedWithout(nearest[0]!, scope))
     return invalid('scope', `${company}/${branch}`, expect('scopeOfImport'))
   const similar = spellingsOf(company)
     .filter((one) => sequences.counters.lastBelow(`${sequence.key}\0${one}`) !== undefined)
@@ -125,7 +128,7 @@ export function isSeedLate(
   )
 }
 
-/** Refuses a late seed that lacks its zeros or has its prefix. Such a seed would otherwise be ignored. */
+/** Refuses a late seed that lacks its zeros, or has a prefix or separators. Such a seed would otherwise be ignored. */
 export function checkLateSeedForm(
   sequences: Sequences,
   place: CounterLookup,
@@ -134,7 +137,8 @@ export function checkLateSeedForm(
   const { seedIfAbsent: seed } = draw
   const { digits, width } = place.spec
   if (seed === undefined || seed.length === width) return undefined
-  const meant = seed.trim().slice(-width).padStart(width, '0')
+  const bare = digits === 'decimal' ? seed.replace(/^\D+|[.,](?=\d{3})/g, '') : seed
+  const meant = bare.trim().slice(-width).padStart(width, '0')
   return isSeedLate(sequences, place, { ...draw, seedIfAbsent: meant })
     ? refuse('badSeed', { seed, digits, width })
     : undefined
@@ -173,12 +177,11 @@ function usedCountersWith(counters: Iterable<Counter>, field: 'company' | 'branc
   return found
 }
 
-/** Returns true if the only counter was imported without a company and branch, and nobody has drawn from it. */
-function isImportedWithoutScope({ counters }: Sequence): boolean {
-  const only = counters.size === 1 ? counters.values().next().value : undefined
-  return (
-    only?.jumpedFrom === '' && hasUsedNumber(only) && FIELDS.every((field) => scopeOf(only)[field] === '')
-  )
+/** Returns true if nobody has drawn from this imported counter, and it differs from `scope` only by fields that it lacks. */
+function isImportedWithout(counter: Counter, scope: Record<(typeof FIELDS)[number], string>): boolean {
+  const own = scopeOf(counter)
+  const isUntouched = counter.jumpedFrom === '' && hasUsedNumber(counter)
+  return isUntouched && FIELDS.every((field) => own[field] === '' || own[field] === scope[field])
 }
 
 /** Lists the companies and branches of counters. They are sorted, because members may know them in different orders. */

@@ -102,10 +102,11 @@ const en = {
   distinctNames: 'distinct names',
   distinctParts: 'each name once in a bundle',
   scopeOfCounters:
-    'a value, as all counters of this sequence have one ({counters}). For a further counter without it, pass an empty text',
+    'a value, as the other counters have one ({counters}). For a further counter without it, pass an empty text',
   scopeOfPrefix: "a value, as the prefix '{prefix}' prints it. For a counter without it, pass an empty text",
+  realScope: 'a real value, and not the text of a missing one. If that is its name, import the counter first',
   scopeOfImport:
-    'no company or branch, as the imported counter has none. Import it again with them, or pass a seed for a further counter',
+    'only the fields that the imported counter has. Import it again with its company and branch, or pass a seed for a further counter',
   sameSpelling:
     'the spelling that is in use ({names}). If you mean a further counter, pass a seed with its first draw; zero begins at the start',
   prefixOfSequence:
@@ -288,11 +289,13 @@ const ptBr = {
   distinctNames: 'nomes diferentes',
   distinctParts: 'cada nome uma só vez no pacote de pedidos',
   scopeOfCounters:
-    'um valor, pois todos os contadores desta sequência têm um ({counters}). Para mais um contador sem esse campo, passe um texto vazio',
+    'um valor, pois os outros contadores têm um ({counters}). Para mais um contador sem esse campo, passe um texto vazio',
   scopeOfPrefix:
     "um valor, pois o prefixo '{prefix}' o imprime. Para um contador sem esse campo, passe um texto vazio",
+  realScope:
+    'um valor real, e não o texto de um valor ausente. Se o nome é esse mesmo, importe o contador antes',
   scopeOfImport:
-    'nenhuma empresa ou filial, pois o contador importado não as tem. Importe-o de novo com elas, ou passe uma semente para mais um contador',
+    'só os campos que o contador importado tem. Importe-o de novo com a empresa e a filial, ou passe uma semente para mais um contador',
   sameSpelling:
     'a grafia que está em uso ({names}). Se você quer mais um contador, passe uma semente no primeiro número dele; zero começa no início',
   prefixOfSequence:

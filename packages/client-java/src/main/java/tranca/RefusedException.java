@@ -35,6 +35,9 @@ public final class RefusedException extends TrancaException {
     if ("levelTooLow".equals(cause) && detail.containsKey("needs")) {
       return ": upgrade all members before the libraries. An administrator begins with: tranca upgrade check";
     }
+    if ("badSeed".equals(cause)) return ": pad the seed with zeros to that width, and leave out the prefix";
+    if ("definitionDiffers".equals(cause)) return ": correct the definition, or leave it out";
+    if ("overflow".equals(cause)) return ": use a wider sequence with another name, and the last number as its seed";
     boolean takesSpec = "sequence.reserve".equals(operation) || "sequence.next".equals(operation);
     return takesSpec && "unknownSequence".equals(cause) ? ": check the name, or define the sequence in this call, as with gapless(width)" : "";
   }
