@@ -55,7 +55,8 @@ function checkFirstDraw(sequences: Sequences, place: CounterLookup, draw: Draw):
   }
   if (isSeeded) return undefined
   const nearest = sequence.counters.size === 1 ? [...sequence.counters.values()] : own
-  if (nearest.length === 1 && isImportedWithout(nearest[0]!, scope))
+  // This may also be a further branch. So, as with the prefix, only a library that sends `omitted` is refused.
+  if (draw.omitted !== undefined && nearest.length === 1 && isImportedWithout(nearest[0]!, scope))
     return invalid('scope', `${company}/${branch}`, expect('scopeOfImport'))
   const similar = spellingsOf(company)
     .filter((one) => sequences.counters.lastBelow(`${sequence.key}\0${one}`) !== undefined)
