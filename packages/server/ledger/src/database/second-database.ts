@@ -110,7 +110,7 @@ function areTwoTables(one: Database, other: Database): boolean {
   return differ(here, there, 'timeline', 'address') || hasServer(here) !== hasServer(there)
 }
 
-/** Returns true if the table was emptied after it got this id, and so may have another id now. */
+/** Returns true if the database's table `tranca_numbers`, which stores its id, was emptied. It may have a new id now. */
 function hasLostId({ value: { emptied, sinceMs } }: Database): boolean {
   return emptied?.marks !== undefined && emptied.marks.upTo >= Math.floor(sinceMs)
 }

@@ -55,7 +55,7 @@ function checkFirstDraw(sequences: Sequences, place: CounterLookup, draw: Draw):
   }
   if (isSeeded) return undefined
   const nearest = sequence.counters.size === 1 ? [...sequence.counters.values()] : own
-  // This may also be a further branch. So, as with the prefix, only a library that sends `omitted` is refused.
+  // The draw may be that of a new branch, so libraries of 0.6.0, which send no `omitted`, are not refused.
   if (draw.omitted !== undefined && nearest.length === 1 && isImportedWithout(nearest[0]!, scope))
     return invalid('scope', `${company}/${branch}`, expect('scopeOfImport'))
   const similar = spellingsOf(company)
@@ -167,7 +167,7 @@ function countersOf({ counters }: Sequences, { key }: Sequence, company: string,
   return latest === undefined ? [] : [latest, ...counters.take(`${parent}\0`, '', PERIODS_MAX)]
 }
 
-/** Returns the used ones of these counters if all of those have this field, and otherwise none. */
+/** Returns the counters that have a used number. Returns none if one of them has an empty `field`. */
 function usedCountersWith(counters: Iterable<Counter>, field: 'company' | 'branch'): Counter[] {
   const found: Counter[] = []
   for (const counter of counters) {
@@ -178,7 +178,7 @@ function usedCountersWith(counters: Iterable<Counter>, field: 'company' | 'branc
   return found
 }
 
-/** Returns true if nobody has drawn from this imported counter, and it differs from `scope` only by fields that it lacks. */
+/** Returns true if the counter was imported, has issued nothing since, and would match `scope` but for an empty company or branch. */
 function isImportedWithout(counter: Counter, scope: Record<(typeof FIELDS)[number], string>): boolean {
   const own = scopeOf(counter)
   const isUntouched = counter.jumpedFrom === '' && hasUsedNumber(counter)

@@ -56,7 +56,7 @@ export class BackupParser {
     return this.#size
   }
 
-  /** The description of the backup, as soon as its first frame has arrived. */
+  /** The backup's header. Undefined until the parser has read the first frame of the file. */
   get head(): BackupHead | undefined {
     return this.#head
   }

@@ -55,6 +55,6 @@ export interface NestedProgram {
   readonly tasks: readonly Task[]
   /** An outage lasts longer than the sessions. */
   readonly fault: { readonly kind: 'failover' | 'outage'; readonly atMs: number } | undefined
-  /** If the driver has a pool, up to so many tasks start together in it. They are the first ones that are not streams. */
+  /** The largest number of tasks that start together in the driver's thread pool, if it has one. Streams are left out. */
   readonly groupMax: number
 }

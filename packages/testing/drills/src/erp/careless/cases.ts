@@ -114,7 +114,7 @@ export const cases = {
   commit: { steps: STORE, outcome: stored },
   two: { steps: [...STORE, ...STORE], outcome: { rows: 2, states: ['confirmed', 'confirmed'] } },
   rollback: { steps: [...STORE, FAIL], outcome: returned('failed') },
-  /** A document in such a table outlives the ROLLBACK. The library sees the warning unless the program rolls back by itself. */
+  /** A document in a MyISAM table outlives the ROLLBACK. The library sees MariaDB's warning only if it sends that ROLLBACK. */
   rollbackIncomplete: {
     steps: [DRAW, sql("INSERT INTO myisam_document VALUES ('{number}')"), FAIL],
     outcome: { error: 'failed', rows: 0, states: ['inDoubt'] },
