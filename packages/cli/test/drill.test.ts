@@ -3,11 +3,12 @@
 // proxy that falsifies an answer of the cluster.
 import { once } from 'node:events'
 import { readFileSync, writeFileSync } from 'node:fs'
-import { type AddressInfo, connect as connectTcp, createServer } from 'node:net'
+import { connect as connectTcp, createServer } from 'node:net'
 import { join } from 'node:path'
 import { connect, openAdmin } from '@tranca/client'
 import { parseAddress } from '@tranca/client/internal'
 import type { DrillReport } from '@tranca/drill/internal'
+import { freePorts } from '@tranca/tool/free-ports'
 import t from 'tap'
 import { exitCodes } from '../src/exit-codes.ts'
 import { type DevSaid, type Ran, start, startDev, startTestCluster, tranca, until } from './kit.ts'
@@ -277,20 +278,22 @@ void t.test('one member', async (t) => {
 
   await t.test('a counter that goes back is reported as lost answers and a doubled number', async (t) => {
     let hasPassed = false
+    const through = [`127.0.0.1:${await freePorts(1)}`]
     const proxy = createServer((outer) => {
       const inner = connectTcp(parseAddress(addresses[0]!))
       outer.pipe(inner)
       inner.on('data', (bytes: Buffer) => {
-        const text = bytes.toString('latin1')
+        // A client that learns the member's own address moves there whenever this proxy is slow.
+        const text = bytes.toString('latin1').replaceAll(addresses[0]!, through[0]!)
         hasPassed ||= text.includes('0000000030')
         outer.write(Buffer.from(text.replaceAll('0000000020', '0000000001'), 'latin1'))
       })
       for (const socket of [inner, outer])
         socket.on('error', () => undefined).on('close', () => (socket === inner ? outer.end() : inner.end()))
-    }).listen(0, '127.0.0.1')
+    }).listen(parseAddress(through[0]!))
     t.teardown(() => void proxy.close())
     await once(proxy, 'listening')
-    const through = [`127.0.0.1:${(proxy.address() as AddressInfo).port}`]
+    t.equal(through[0]!.length, addresses[0]!.length, 'the false address fits into the frames')
     const running = start([...LOAD, '--seconds', '600', ...JSON_FORM], { state, addresses: through })
     t.teardown(() => running.kill('SIGKILL'))
     await until('the counters have passed the false number', () => hasPassed)

@@ -112,7 +112,9 @@ export class Company {
       ERP_USER: user,
       ERP_PASSWORD: password,
       ERP_DATABASE: database,
-      ERP_POOL: String(POOL),
+      // Emergency mode borrows a connection for its own background work. Without one more, a single act would now and
+      // then find the pool full, and the client settles a number in another way then.
+      ERP_POOL: String(this.setting.client === 'emergency' ? POOL + 1 : POOL),
       ERP_EMERGENCY_KEY: join(folder, 'today.key'),
       ERP_EMERGENCY_MS: String(EMERGENCY_MS),
     }
