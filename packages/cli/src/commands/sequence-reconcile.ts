@@ -1,7 +1,7 @@
-import type { ListPart, Reconciliation } from '@tranca/client'
-import { DATABASE_BEHIND, documentsMax, type Requester, reconcileIfFitting } from '@tranca/client/internal'
+import { type ListPart, type Reconciliation, reconcile } from '@tranca/client'
+import { DATABASE_BEHIND, documentsMax, type Requester } from '@tranca/client/internal'
 import { reconcileProblem, settlementText } from '@tranca/messages'
-import { codesIn, hasRows } from '@tranca/settlement'
+import { hasRows, knownCounters } from '@tranca/settlement'
 import { printable } from '@tranca/tool'
 import { shellWord } from '@tranca/tool/sentences'
 import type { Command } from 'commander'
@@ -31,6 +31,7 @@ import { settle } from './sequence-settle.ts'
  * one number on two documents. A person must resolve them in the ERP or with the tax authority.
  */
 const NEED_PERSON: ReadonlySet<string> = new Set(['twice', 'conflict', 'rejected', 'unanswered'])
+const REPEATABLE = ['--number-prefix', '--answer', '--status', '--ignore-column']
 
 /** `sequence reconcile`: compares a sequence with the numbers in the application's own table. */
 export function addReconcile(kit: Kit, sequence: Command): void {
@@ -58,10 +59,13 @@ export function addReconcile(kit: Kit, sequence: Command): void {
         ['--column <title>', 'option.reconcileColumn'],
         ['--series-column <title>', 'option.reconcileSeriesColumn'],
         ['--model-column <title>', 'option.reconcileModelColumn'],
+        ['--issuer-column <title>', 'option.reconcileIssuerColumn'],
         ['--company-column <title>', 'option.reconcileCompanyColumn'],
         ['--branch-column <title>', 'option.reconcileBranchColumn'],
         ['--status-column <title>', 'option.reconcileStatusColumn'],
         ['--item-column <title>', 'option.reconcileItemColumn'],
+        ['--ignore-column <title>', 'option.reconcileIgnoreColumn'],
+        ['--empty-cells <above|empty>', 'option.reconcileEmptyCells'],
         ['--status <word=state>', 'option.reconcileStatus'],
         ['--sheet <name>', 'option.reconcileSheet'],
         ['--since <period>', 'option.reconcileSince'],
@@ -88,9 +92,7 @@ export function addReconcile(kit: Kit, sequence: Command): void {
     },
     run,
   )
-  for (const option of command.options.filter(
-    ({ long }) => long === '--number-prefix' || long === '--answer' || long === '--status',
-  ))
+  for (const option of command.options.filter(({ long }) => REPEATABLE.includes(long!)))
     option.argParser((value, earlier: readonly string[] = []) => [...earlier, value])
 }
 
@@ -114,16 +116,17 @@ async function run(
       reconcileProblem({ problem: 'tooMany', values: { field: 'documents', expected: documentsMax() } }),
     )
   let requester: Requester
+  let ofOtherSequences = 0
   const input = new DocumentFiles(context, files, {
     ...choicesOf(context, options),
     name,
-    isChanging: repair,
-    knownCodes: () => codesIn(requester),
+    counters: () => knownCounters(requester),
   })
   const graceMs = options.grace === undefined ? input.graceMs : parseDuration(options.grace)
   async function* documents(session: Requester, own: string) {
     requester = session
-    for await (const some of ownRows(session, input, own)) for (const row of some) yield row
+    for await (const some of ownRows(session, input, own, (count) => (ofOtherSequences += count)))
+      for (const row of some) yield row
     if (rows !== undefined && !hasRows(input, rows)) {
       const { totals } = input
       const text = texts.get('reconcile.otherCount', { rows, count: input.rows })
@@ -155,19 +158,14 @@ async function run(
     repair,
     graceMs,
   }
-  const result = await context
+  const compared = await context
     .withSession(
       (session) =>
-        reconcileIfFitting(
-          session,
-          name,
-          () => documents(session, name),
-          { ...settings, ageMs: input.ageMs() },
-          input.checkGuesses,
-        ),
+        reconcile(session, name, () => documents(session, name), { ...settings, ageMs: input.ageMs() }),
       LONG_WORK,
     )
     .catch(input.explain)
+  const result = { ...compared, leftOut: compared.leftOut + input.leftOut + ofOtherSequences }
   const chosen = {
     ...options,
     ...flagsFor(input.answers, options),
@@ -265,6 +263,8 @@ function show(context: Context, result: Reconciliation, limit: number, again: re
   for (const field of ['foreign', 'inFlight'] as const) {
     if (sum(field) > 0) paragraph(`reconcile.${field}`, { count: sum(field) })
   }
+  if (result.leftOut > 0)
+    out.raw(wrapped(texts.phrase(settlementText({ code: 'unselected', count: result.leftOut }))))
   if (drafts > 0) paragraph('reconcile.drafts', { count: drafts })
   if (amendments > 0) paragraph('reconcile.amendments', { count: amendments })
   if (result.closed !== undefined) paragraph('reconcile.closed', { count: result.closed })

@@ -3,11 +3,10 @@ import type { Reader } from '@tranca/client/internal'
 import {
   type Answers,
   applySettlement,
-  codesIn,
   findSequence,
-  fitOfPlan,
   gatherWhenCounted,
   invoiceCounters,
+  knownCounters,
   listNamespaces,
   namespacesInUse,
   planSettlement,
@@ -68,7 +67,7 @@ async function settleAll(context: Context, options: ReconcileFlags, args: readon
   const dialog = new SettleDialog(context, rowLimit(options.limit), yes === true)
   const outcomes: Outcome[] = []
   const picked: string[] = []
-  const { all, isPiped, chosen, input } = await context.withAdmin((admin) =>
+  const { all, isPiped, chosen } = await context.withAdmin((admin) =>
     gather(context, admin, options, args, picked),
   )
   // A command that names its input fails without it, and cannot be taken for one that has no list.
@@ -84,21 +83,13 @@ async function settleAll(context: Context, options: ReconcileFlags, args: readon
       const answer = [...earlier, ...picked, ...typed].filter((text) => !asked.includes(idOf(text)))
       return [...words, '--settle', ...repeatedFlags({ ...options, ...chosen, namespace, answer })]
     }
-    const checkGuesses = (planned: SettlementPlan) => {
-      if (Object.values(input?.guesses ?? {}).some(Boolean))
-        input?.checkGuesses(fitOfPlan(facts, answers, planned))
-    }
-    checkGuesses(plan)
     showPlan(dialog, plan)
     let outcome: Outcome = { ...plan, done: [] }
     if (plan.steps.length > 0 && (yes || (await dialog.agrees()))) {
       const session = await context.connect({ ...LONG_WORK, namespace })
       try {
         for (let round = 1; round <= (yes ? ROUNDS_MAX : 1) && outcome.steps.length > 0; round++) {
-          if (round > 1) {
-            checkGuesses(outcome)
-            showPlan(dialog, outcome)
-          }
+          if (round > 1) showPlan(dialog, outcome)
           const shown = { facts, answers, plan: outcome }
           const { done, after } = await applySettlement(session, shown, { owner: context.owner, reason })
           outcome = { ...after, done: [...outcome.done, ...done] }
@@ -176,7 +167,7 @@ async function gather(
   options: ReconcileFlags,
   args: readonly string[],
   picked: string[],
-): Promise<{ all: SettlementFacts[]; isPiped: boolean; chosen?: FileFlags; input?: DocumentFiles }> {
+): Promise<{ all: SettlementFacts[]; isPiped: boolean; chosen?: FileFlags }> {
   const { company, branch, period, series, since, from, to, numberPrefix: prefix, grace } = options
   const namespaces =
     options.namespace === undefined ? await listNamespaces(admin, context.namespace) : [context.namespace]
@@ -228,9 +219,7 @@ async function gather(
     const input = new DocumentFiles(context, files, {
       ...choicesOf(context, options),
       name,
-      isChanging: true,
-      isDialog: true,
-      knownCodes: () => codesIn(session),
+      counters: () => knownCounters(session),
       hasSequences: true,
       assignment: {
         namespace: session.namespace,
@@ -246,7 +235,7 @@ async function gather(
     const [unknown] = documents.sequences.size === 0 ? documents.unknown : []
     if (unknown !== undefined && (await homesOf(unknown.name)).length > 0) await mustBeHere(unknown.name)
     const facts = await gatherWhenCounted(session, { documents }).catch(input.explain)
-    return { all: [facts], isPiped: files.length === 0, chosen: flagsFor(input.answers, options), input }
+    return { all: [facts], isPiped: files.length === 0, chosen: flagsFor(input.answers, options) }
   }
   refuseGiven(options, LIST_FLAGS, 'onlyWith', '[files...]')
   const wanted = name === undefined ? namespaces : await homesOf(name)

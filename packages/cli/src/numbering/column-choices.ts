@@ -1,13 +1,10 @@
 import {
-  type ColumnChoices,
-  columnText,
   type DocumentList,
   type DocumentListOptions,
+  EMPTY_CELLS,
   ROLES,
-  type TableColumns,
   WORD_STATES,
 } from '@tranca/tool/internal'
-import type { Sentence } from '@tranca/tool/sentences'
 import type { Context } from '../context.ts'
 import { usage } from '../errors.ts'
 
@@ -15,6 +12,7 @@ import { usage } from '../errors.ts'
 export const COLUMN_FLAGS = [
   'seriesColumn',
   'modelColumn',
+  'issuerColumn',
   'companyColumn',
   'branchColumn',
   'statusColumn',
@@ -26,19 +24,23 @@ export type FileFlags = {
   readonly [Name in
     | (typeof COLUMN_FLAGS)[number]
     | 'column'
+    | 'emptyCells'
     | 'sheet'
     | 'cnpj'
     | 'model'
     | 'series'
     | 'company'
     | 'branch']?: string
-} & { readonly status?: readonly string[] }
+} & { readonly status?: readonly string[]; readonly ignoreColumn?: readonly string[] }
 
 const NONE = /^(?:none|nenhuma)$/i
 
 /** Converts the command-line options into the options of `DocumentList`, which reads the files. @throws CliError */
 export function choicesOf({ texts }: Context, flags: FileFlags): DocumentListOptions {
-  const { cnpj, model, series, column, sheet, company, branch, status = [] } = flags
+  const { cnpj, model, series, column, sheet, company, branch, status = [], ignoreColumn: ignored } = flags
+  const emptyCells = EMPTY_CELLS.find((one) => one === flags.emptyCells)
+  if (emptyCells !== flags.emptyCells)
+    throw usage(texts.get('reconcile.badEmptyCells', { text: flags.emptyCells! }))
   const columns = ROLES.flatMap((role) => {
     const title = role === 'number' ? undefined : flags[`${role}Column`]
     return title === undefined ? [] : [[role, NONE.test(title) ? '' : title]]
@@ -51,7 +53,7 @@ export function choicesOf({ texts }: Context, flags: FileFlags): DocumentListOpt
     return [text.slice(0, at), state]
   })
   return {
-    ...{ cnpj, model, series, column, sheet, company, branch },
+    ...{ cnpj, model, series, column, sheet, company, branch, ignored, emptyCells },
     columns: Object.fromEntries(columns),
     statuses: Object.fromEntries(statuses),
   }
@@ -62,34 +64,16 @@ export function choicesOf({ texts }: Context, flags: FileFlags): DocumentListOpt
  * again.
  */
 export function flagsFor(
-  { columns, statuses, ...chosen }: DocumentList['answers'],
+  { columns, statuses, ignored, ...chosen }: DocumentList['answers'],
   given: FileFlags,
 ): FileFlags {
   const named = Object.entries(columns).map(([role, title]) =>
     role === 'number' ? ['column', title] : [`${role}Column`, title || 'none'],
   )
   const words = Object.entries(statuses).map(([word, state]) => `${word}=${state}`)
-  return { ...chosen, ...Object.fromEntries(named), status: [...(given.status ?? []), ...words] }
-}
-
-/**
- * Asks a person which column of a report has the number, the series or another field. Returns undefined if the person
- * accepts the columns as they are.
- */
-export async function changeColumn(
-  { titles, examples }: TableColumns,
-  ask: NonNullable<DocumentListOptions['ask']>,
-): Promise<ColumnChoices | undefined> {
-  const roles = ROLES.map((one) => columnText(one))
-  const picked = await ask(columnText('change'), roles)
-  if (picked === undefined) return undefined
-  const role = ROLES[picked]
-  if (role === undefined) return {}
-  const named = [...titles.keys()].filter((at) => titles[at] !== '')
-  const offered: Sentence[] = named.map((at) =>
-    columnText('offered', { title: titles[at], values: examples[at] }),
-  )
-  if (role !== 'number') offered.push(columnText('none'))
-  const at = await ask(columnText('which', { role: columnText(role) }), offered)
-  return at !== undefined && at in offered ? { [role]: titles[named[at] ?? -1] ?? '' } : {}
+  return {
+    ...Object.fromEntries([...Object.entries(chosen).filter(([, value]) => value !== undefined), ...named]),
+    status: [...(given.status ?? []), ...words],
+    ignoreColumn: [...(given.ignoreColumn ?? []), ...ignored],
+  }
 }

@@ -1,14 +1,16 @@
 import { ReconcileError, TrancaError } from '@tranca/client'
-import { DOCUMENT_SIZE, documentsMax, type ListFit } from '@tranca/client/internal'
+import { DOCUMENT_SIZE, documentsMax } from '@tranca/client/internal'
 import { reconcileProblem } from '@tranca/messages'
 import { printable } from '@tranca/tool'
 import { DocumentList, type DocumentListOptions, type DocumentRow } from '@tranca/tool/internal'
-import { type Sentence, SentenceError } from '@tranca/tool/sentences'
+import type { Sentence } from '@tranca/tool/sentences'
 import { yesOrNo } from '../confirm.ts'
 import type { Context } from '../context.ts'
 import { usage } from '../errors.ts'
-import { changeColumn } from './column-choices.ts'
+import { flagsFor } from './column-choices.ts'
+import { commandLines } from './command-lines.ts'
 import { type Input, openInput, unreadable } from './query-files.ts'
+import { repeatedFlags } from './reconcile-flags.ts'
 import { warnOfCopies, withoutRepeats } from './repeated-files.ts'
 import { wrapped } from './wrapped.ts'
 
@@ -27,16 +29,8 @@ export class DocumentFiles extends DocumentList {
   readonly #context: Context
   readonly #files: readonly Input[]
 
-  /**
-   * @param files the paths to read. If there are none, standard input is read.
-   * @param options `isDialog` offers the user to change which columns of a report are read, even if no column is
-   *   doubtful. The offer is made only in an interactive run that may change numbers.
-   */
-  constructor(
-    context: Context,
-    files: readonly string[],
-    { isDialog = false, ...options }: DocumentListOptions & { readonly isDialog?: boolean } = {},
-  ) {
+  /** @param files the paths to read. If there are none, standard input is read. */
+  constructor(context: Context, files: readonly string[], options: DocumentListOptions = {}) {
     const opened = (files.length === 0 ? [undefined] : files).map((file) => {
       const input = openInput(context, file)
       const isFolder = input.label === file && input.stats.isDirectory()
@@ -48,25 +42,8 @@ export class DocumentFiles extends DocumentList {
     })
     const inputs = withoutRepeats(context, opened)
     warnOfCopies(context, inputs)
-    let shown = ''
-    const isScript = 'ask' in options && options.ask === undefined
     super(inputs, {
-      isUnattended: isScript || (context.io.ask ?? context.io.askBesidePipe) === undefined,
       ask: (question, choices) => pick(context, question, choices),
-      review: async (table) => {
-        if (table.isPlain) return undefined
-        if (String(table.summary) !== shown) print(context, table.summary)
-        shown = String(table.summary)
-        // If an unused column may be a series, model or status, `DocumentList` first asks about that column, and then
-        // calls `review` again. So ask nothing here yet.
-        const hasDoubt = table.doubts.some(({ needsAnswer }) => needsAnswer)
-        const mayAsk = context.io.ask !== undefined && !isScript
-        if (!options.isChanging || hasDoubt || !mayAsk) return undefined
-        // A script that uses `--repair` may run in a terminal, where a question would block it. So outside a dialog,
-        // ask about the report's columns only if the meaning of a column is doubtful.
-        if (!isDialog && table.doubts.length === 0) return undefined
-        return changeColumn(table, (question, choices) => pick(context, question, choices))
-      },
       onProgress: (progress) => {
         if (context.out.form !== 'json') print(context, progress)
       },
@@ -93,7 +70,7 @@ export class DocumentFiles extends DocumentList {
   }
 
   override async *read(): AsyncGenerator<readonly DocumentRow[]> {
-    const { out } = this.#context
+    const { io, out, texts } = this.#context
     const max = documentsMax()
     let untilAnnounced = max * ANNOUNCED_SHARE
     try {
@@ -109,23 +86,13 @@ export class DocumentFiles extends DocumentList {
       if (error instanceof Error && error.cause instanceof TrancaError) throw error.cause
       throw unreadable(this.label, error)
     }
-    for (const note of this.notes) print(this.#context, note)
-    if (this.unused.size > 0)
-      out.warn('say.columnsUnused', { titles: printable([...this.unused].join(', ')) })
-    for (const warning of this.warnings) print(this.#context, warning)
-  }
-
-  /**
-   * Stops an unattended `sequence reconcile` if its result depends on a guess about the input files: which company
-   * issued the invoices, what a column means, or what an unknown invoice status means. @throws CliError
-   */
-  readonly checkGuesses = ({ endsWithCounters, changesNumbers, changesGuessedState }: ListFit): void => {
-    const { issuer, column, status } = this.guesses
-    const doubt =
-      (endsWithCounters ? undefined : issuer) ??
-      (changesNumbers ? column : undefined) ??
-      (changesGuessedState ? status : undefined)
-    if (doubt !== undefined) throw unreadable(this.label, new SentenceError(doubt))
+    const summaries = this.tables.filter(({ isPlain }) => !isPlain).map(({ summary }) => summary)
+    for (const note of [...summaries, ...this.notes, ...this.warnings]) print(this.#context, note)
+    const answers = repeatedFlags(flagsFor(this.answers, {}))
+    if (answers.length > 0)
+      io.stderr.write(
+        `${wrapped(texts.get('reconcile.answers'))}${commandLines(answers[0]!, answers.slice(1))}`,
+      )
   }
 
   /** Throws the error again, in the user's language if it is about these documents. */

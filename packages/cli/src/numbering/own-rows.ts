@@ -12,6 +12,7 @@ export async function* ownRows(
   session: Requester,
   input: DocumentFiles,
   name: string,
+  onLeftOut: (count: number) => void,
 ): AsyncGenerator<readonly DocumentRow[]> {
   let names: ReadonlySet<string> | undefined
   // A sequence whose counters were removed still has its documents.
@@ -27,9 +28,10 @@ export async function* ownRows(
       if (cell === name) continue
       if (names.has(cell) || (mayBeName(cell) && (await withoutCounters.stateOf(cell)) !== 'unknown'))
         others.add(cell)
-      else input.unused.add('sequence')
     }
-    yield rows.filter(({ sequence = name }) => !others.has(sequence))
+    const own = rows.filter(({ sequence = name }) => !others.has(sequence))
+    onLeftOut(rows.length - own.length)
+    yield own
   }
 }
 

@@ -29,6 +29,8 @@ export const LIST_FLAGS = [
   'model',
   'column',
   ...COLUMN_FLAGS,
+  'ignoreColumn',
+  'emptyCells',
   'status',
   'sheet',
   'since',

@@ -19,7 +19,7 @@ export const reconcileEn = {
   'option.reconcilePrefix':
     'a prefix that the sequence had in the past; it may name its period, and may be repeated',
   'option.reconcileSeries': 'only the documents of this series',
-  'option.reconcileCnpj': 'among XML files, only those of this issuer',
+  'option.reconcileCnpj': 'only the documents of this issuer',
   'option.reconcileModel': 'only the documents of this model: 55 (NF-e), 65 (NFC-e) or 57 (CT-e)',
   'option.reconcileColumn': 'the title of the column with the numbers',
   'option.reconcileSeriesColumn': 'the column with the series, or none',
@@ -28,6 +28,12 @@ export const reconcileEn = {
   'option.reconcileBranchColumn': 'the column with the branch, or none',
   'option.reconcileStatusColumn': "the column with the tax authority's status, or none",
   'option.reconcileItemColumn': 'the column with the item, if each item has a row, or none',
+  'option.reconcileIssuerColumn': 'the column with the issuer, or none',
+  'option.reconcileIgnoreColumn': 'a column that does not matter; may be repeated',
+  'option.reconcileEmptyCells':
+    'whether a row with an empty branch, series, model or issuer has that of the row above, or none',
+  'reconcile.badEmptyCells': "--empty-cells is '{text}', expected above or empty",
+  'reconcile.answers': 'These options give the same answers without a question:',
   'option.reconcileStatus':
     'what a word of the status column means: document, voided, rejected or unanswered; may be repeated',
   'reconcile.badStatus': "--status is '{text}', expected WORD=STATE with one of these states: {states}",
@@ -200,7 +206,7 @@ export const reconcilePtBr: Readonly<Record<keyof typeof reconcileEn, string>> =
   'option.reconcilePrefix':
     'um prefixo que a sequência teve no passado; pode indicar o período, e pode ser repetido',
   'option.reconcileSeries': 'só os documentos desta série',
-  'option.reconcileCnpj': 'entre os arquivos XML, só os deste emitente',
+  'option.reconcileCnpj': 'só os documentos deste emitente',
   'option.reconcileModel': 'só os documentos deste modelo: 55 (NF-e), 65 (NFC-e) ou 57 (CT-e)',
   'option.reconcileColumn': 'o título da coluna que tem os números',
   'option.reconcileSeriesColumn': 'a coluna que tem a série, ou none (nenhuma)',
@@ -209,6 +215,12 @@ export const reconcilePtBr: Readonly<Record<keyof typeof reconcileEn, string>> =
   'option.reconcileBranchColumn': 'a coluna que tem a filial, ou none (nenhuma)',
   'option.reconcileStatusColumn': 'a coluna que tem a situação na SEFAZ, ou none (nenhuma)',
   'option.reconcileItemColumn': 'a coluna que tem o item, se há uma linha por item, ou none (nenhuma)',
+  'option.reconcileIssuerColumn': 'a coluna que tem o emitente, ou none (nenhuma)',
+  'option.reconcileIgnoreColumn': 'uma coluna que não importa; pode ser repetida',
+  'option.reconcileEmptyCells':
+    'se uma linha com filial, série, modelo ou emitente vazio tem o valor da linha de cima (above), ou nenhum (empty)',
+  'reconcile.badEmptyCells': "--empty-cells é '{text}', esperava-se above ou empty",
+  'reconcile.answers': 'Estas opções dão as mesmas respostas sem perguntas:',
   'option.reconcileStatus':
     'o que significa uma palavra da coluna de situação: document, voided, rejected ou unanswered; pode ser repetida',
   'reconcile.badStatus': "--status é '{text}', esperava-se PALAVRA=ESTADO com um destes estados: {states}",

@@ -11,8 +11,6 @@ export interface Pile {
   readonly statuses?: ReadonlyMap<string, TaxStatus>
   /** The sorted numbers that are on a document and also voided. */
   readonly conflicts?: readonly string[]
-  /** The sorted numbers that count as documents only because the meaning of their status is unknown. */
-  readonly guessed?: readonly string[]
 }
 
 /**

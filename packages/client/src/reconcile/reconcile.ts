@@ -3,14 +3,13 @@ import type { Spec } from './cells.ts'
 import type { Fault, Rules } from './compare.ts'
 import { DOUBT_AGE_MS, hasLossSince, verdictOf } from './doubts.ts'
 import { quoted, ReconcileError } from './error.ts'
-import { endsWithCounters, hasGuessedState, type ListFit } from './list-fit.ts'
 import { MissingNumbers } from './missing-rows.ts'
 import { chooseRanges, insideRanges, narrowed, recordRanges } from './partial-list.ts'
 import { hasDocument, positionOf, stateOf } from './pile.ts'
-import { END, single, without } from './ranges.ts'
+import { END, without } from './ranges.ts'
 import { ClusterReader, type Counter, type Outcome } from './read-cluster.ts'
 import { type CounterResult, record, spanCompared } from './record.ts'
-import { attempt, CounterRepair, isRepairable } from './release.ts'
+import { attempt, CounterRepair } from './release.ts'
 import { type CounterDocuments, Sorter, scopeKey } from './sorter.ts'
 import {
   DATABASE_BEHIND,
@@ -63,21 +62,6 @@ export async function reconcile(
   source: DocumentSource,
   options: ReconcileOptions = {},
 ): Promise<Reconciliation> {
-  return reconcileIfFitting(session, name, source, options)
-}
-
-/**
- * Does the work of `reconcile`, and lets the caller stop the run after the comparison.
- *
- * @param checkFit is called before anything is changed or stored, and stops the run by throwing
- */
-export async function reconcileIfFitting(
-  session: Requester,
-  name: string,
-  source: DocumentSource,
-  options: ReconcileOptions,
-  checkFit?: (fit: ListFit) => void,
-): Promise<Reconciliation> {
   const { ageMs = 0, graceMs = GRACE_MS } = options
   for (const [field, value] of Object.entries({ ageMs, graceMs })) {
     if (!(Number.isFinite(value) && value >= 0))
@@ -123,14 +107,6 @@ export async function reconcileIfFitting(
   if (compared.some(({ isListOld, faults }) => isListOld && faults.some(({ kind }) => kind === 'lost')))
     throw new ReconcileError('tooOld')
   const doubtsUntilMs = readMs - (graceMs === 0 ? 0 : Math.max(graceMs, DOUBT_AGE_MS))
-  if (checkFit !== undefined) {
-    const changes = options.repair === true ? await plannedRepairs(reader, compared, doubtsUntilMs) : []
-    checkFit({
-      endsWithCounters: endsWithCounters(whole, spec),
-      changesNumbers: changes.length > 0,
-      changesGuessedState: changes.some(({ pile, range }) => hasGuessedState(pile, range)),
-    })
-  }
   const missingRows: MissingRows[][] = []
   for (const one of compared) missingRows.push(await missing.judge(one, rulesOf(one.scope), ageMs))
   const isAllClosed = compared.length === 0 && sorter.closed > 0
@@ -173,6 +149,7 @@ export async function reconcileIfFitting(
     missingRows: missingRows.flat(),
     drafts: sorter.drafts,
     amendments: sorter.amendments,
+    leftOut: sorter.leftOut,
     ...(sorter.closed > 0 && { closed: sorter.closed }),
     hasEarlierDifferences: kept > 0,
   }
@@ -217,28 +194,6 @@ export function earlierThan(counters: readonly Counter[]): (scope: CounterDocume
     }
   }
   return (scope) => scope.period < (firsts.get(scopeKey({ ...scope, period: '' })) ?? firsts.get('') ?? '')
-}
-
-/**
- * Returns the numbers that `reconcile` would change with the option `repair`. The result is empty if the ERP's document
- * list matches every counter.
- */
-async function plannedRepairs(
-  reader: ClusterReader,
-  compared: readonly (CounterDocuments & Outcome)[],
-  doubtsUntilMs: number,
-) {
-  if (compared.every(({ faults }) => faults.length === 0)) return []
-  const piles = new Map(compared.map((one) => [scopeKey(one.scope), one]))
-  const doubts = await judgeDoubts(reader, compared, doubtsUntilMs, undefined)
-  return [
-    ...compared.flatMap((pile) =>
-      pile.faults.filter((one) => isRepairable(one, pile.gaps)).map((range) => ({ pile, range })),
-    ),
-    ...doubts
-      .filter(({ verdict }) => verdict !== undefined)
-      .map(({ scope, value }) => ({ pile: piles.get(scopeKey(scope))!, range: single(value) })),
-  ]
 }
 
 async function judgeDoubts(

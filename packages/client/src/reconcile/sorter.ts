@@ -12,6 +12,7 @@ import { looseCode, periodOf, type Spec, textOfDate, valueIn } from './cells.ts'
 import { quoted, ReconcileError } from './error.ts'
 import { copyOf, documentsMax, STATUS_WEIGHT } from './memory.ts'
 import { type Pile, StatusRows } from './pile.ts'
+import { END } from './ranges.ts'
 import { SeriesFilter } from './series.ts'
 import { taxStatusOf } from './states.ts'
 import type { DocumentNumber, ReconcileOptions, Scope } from './types.ts'
@@ -29,7 +30,6 @@ const periodExamples = { never: '', year: '2026', month: '2026-11', day: '2026-1
 export interface CounterDocuments extends Pile {
   readonly scope: Scope
   readonly values: string[]
-  guessed?: string[]
 }
 
 export const scopeKey = ({ company, branch, period }: Scope): string =>
@@ -130,7 +130,7 @@ export class Sorter {
     for (const scope of scopes) this.#pileOf(scope)
   }
 
-  add(document: DocumentNumber & { readonly isStateGuessed?: true }): void {
+  add(document: DocumentNumber): void {
     this.#position += 1
     const line = document.line ?? this.#position
     const text = textOf(document.number)
@@ -174,10 +174,6 @@ export class Sorter {
       if (!this.#statusRows.has(pile)) this.#statusRows.set(pile, new StatusRows())
       this.#statusRows.get(pile)!.add(copyOf(value), status)
     }
-    if (document.isStateGuessed && status.state === 'document') {
-      pile.guessed ??= []
-      pile.guessed.push(pile.values.at(-1)!)
-    }
   }
 
   /**
@@ -189,9 +185,16 @@ export class Sorter {
     if (this.documents === 0 && this.#firstAmendment !== undefined) throw this.#firstAmendment
     for (const pile of this.piles.values()) {
       pile.values.sort()
-      pile.guessed?.sort()
       Object.assign(pile, this.#statusRows.get(pile)?.mergeInto(pile.values))
     }
+  }
+
+  /** How many documents the options have left out: those of another counter or series, or outside `from` and `to`. */
+  get leftOut(): number {
+    const [from = '', to = END] = [this.bound('from'), this.bound('to')]
+    const isLimited = from !== '' || to !== END
+    const values = isLimited ? [...this.piles.values()].flatMap(({ values }) => values) : []
+    return this.others + values.filter((value) => value < from || value > to).length
   }
 
   /** Parses the option `from` or `to` as a number of the sequence. Returns undefined if the option is not set. */

@@ -258,6 +258,8 @@ export interface Reconciliation {
    * How many documents were skipped as amendments, because they have a valid number plus a suffix, such as `00001-1`.
    */
   readonly amendments: number
+  /** How many documents the options have left out, such as those of another branch or series. */
+  readonly leftOut: number
   /** How many documents were not compared because their period is closed. It is absent if there are none. */
   readonly closed?: number
   /**

@@ -49,7 +49,7 @@ await t.test(
       await admin('upload', { id, file: 0, offset: 0, base64: Buffer.from(report).toString('base64') })
       return plan()
     }
-    t.match(await planOf({}), { status: 422, detail: /"Serie Docto\." is not used/ })
+    t.match(await planOf({}), { status: 422, detail: /Serie Docto\. \(1, 2\), which may be the series/ })
     t.match(await planOf({ columns: { series: 'Serie Docto.' }, statuses: { 'Em análise': 'document' } }), {
       lastNumbers: [{ known: '0000005' }],
       warnings: [/^The field "CNPJ of the issuer" has no effect/],
@@ -61,13 +61,21 @@ await t.test(
 
 await t.test('a report with two series moves the counter only as far as the chosen one', async (t) => {
   const { plan, apply } = await begin([report], { options: { name: 'report' } })
-  t.match((await plan()).choice.question, /"Serie Docto\." is not used, but it may be the series/)
-  const { columns } = await plan({ picked: [1] })
-  t.has(columns.roles, [{ role: 'number', picked: 1 }, { picked: 2 }, { picked: 0 }])
+  const { columns } = await plan()
+  t.has(columns.roles, [
+    { role: 'number', picked: 1 },
+    { role: 'status', picked: 3 },
+    { role: 'series', picked: 0 },
+  ])
   t.strictSame(columns.options[1], { title: 'Serie Docto.', examples: ['1', '2'] })
-  t.match((await plan({ picked: [1, 2, 0, 0, 0, 3, 0] })).choice.question, /'Em análise'.*is unknown/)
-  t.strictSame((await plan({ picked: [1] })).choice.options, ['1', '2'])
-  t.match(await plan({ picked: [1] }), { lastNumbers: [{ known: '0000005' }], fileNotes: [/^Columns: /] })
+  t.match(columns.doubts, [{ at: 2, text: /may be the series/ }])
+  t.match((await plan({ picked: [1, 3, 0] })).choice.options[0], /^Serie Docto/, 'the doubt is still open')
+  t.equal((await plan({ picked: [1] })).choice.options[2], 'series')
+  t.match((await plan({ picked: [3] })).choice.options, ['1', '2', /one numbering/])
+  t.match((await plan({ picked: [1] })).choice.question, /unknown status 'Em análise'/)
+  const { lastNumbers, fileNotes, notes } = await plan({ picked: [1] })
+  t.match({ lastNumbers, fileNotes }, { lastNumbers: [{ known: '0000005' }], fileNotes: [/^Columns: /] })
+  t.match(notes.shown.find(({ code }: { code: string }) => code === 'unselected').text, /: 2\.$/)
   await apply()
   t.strictSame(await post(['report|']), ['report||0000006'])
 })
@@ -75,8 +83,13 @@ await t.test('a report with two series moves the counter only as far as the chos
 await t.test('a person takes the number from another column, and chooses one of two models', async (t) => {
   const table = 'Numero;Ref;Modelo\n900;1;55\n901;2;55\n902;40;65\n'
   const { plan } = await begin([table], { options: { name: 'nf' } })
-  t.has((await plan()).columns.roles, [{ picked: 1 }, { picked: 0 }, { role: 'model', picked: 3 }])
-  t.strictSame((await plan({ picked: [2] })).choice.options, ['55', '65'])
+  t.has((await plan()).columns.roles, [
+    { picked: 1 },
+    { picked: 0 },
+    { picked: 0 },
+    { role: 'model', picked: 3 },
+  ])
+  t.match((await plan({ picked: [2] })).choice.options, ['55', '65', /one numbering/])
   t.match(await plan({ picked: [2] }), { lastNumbers: [{ known: '0000040' }] })
 })
 

@@ -47,7 +47,7 @@ export function hasRows({ rows, emptyRows = 0 }: RowCounts, count: number): bool
 }
 
 export function checkList(draft: Draft, documents: SortedDocuments): void {
-  const { rows, readMs, removed, totals } = documents
+  const { rows, readMs, removed, leftOut, totals } = documents
   const value = draft.answerTo('rows')
   if (value !== undefined && !(/^\d+$/.test(value) && hasRows(documents, Number(value)))) {
     draft.refusals.push({ code: 'cut', value, count: rows })
@@ -57,6 +57,7 @@ export function checkList(draft: Draft, documents: SortedDocuments): void {
   if (documents.isInvoices) draft.notes.push({ code: 'invoicesOnly' })
   if (rows === 0) draft.notes.push({ code: 'noRows' })
   if (removed !== undefined) draft.notes.push({ code: 'removed', count: removed })
+  if (leftOut !== undefined) draft.notes.push({ code: 'unselected', count: leftOut })
   if (readMs < draft.incidentMs) draft.refusals.push({ code: 'madeBefore', atMs: draft.incidentMs })
 }
 

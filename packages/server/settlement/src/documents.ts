@@ -25,6 +25,8 @@ export interface DocumentRows
   readonly files: number
   readonly rows: number
   readonly isComplete: boolean
+  /** How many rows `read` has left out because of an option. */
+  readonly leftOut?: number
   read(): AsyncIterable<readonly (DocumentNumber & { readonly sequence?: string })[]>
 }
 
@@ -76,6 +78,7 @@ export async function readDocuments(
   const max = documentsMax()
   let count = 0
   let removed = 0
+  let leftOut = 0
   for await (const rows of list.read()) {
     for (const row of rows) {
       const cell = row.sequence ?? name
@@ -102,7 +105,10 @@ export async function readDocuments(
       }
       const own = meant.get(cell)!
       alike.get(own)?.add(row)
-      if (name !== undefined && own !== name) continue
+      if (name !== undefined && own !== name) {
+        leftOut += 1
+        continue
+      }
       if (!takers.has(own)) {
         takers.set(own, await collectorOf(session, own, evidence, options))
         noteSpelling(own, takers.get(own)!, row.line ?? 0)
@@ -125,11 +131,14 @@ export async function readDocuments(
   const { files, rows, emptyRows, totals, isComplete: isCounted } = list
   const selection = { name, company, branch, period }
   for (const taker of takers.values()) if (!(taker instanceof FloorFinder)) removed += taker.closed
+  leftOut += list.leftOut ?? 0
+  for (const taker of takers.values()) leftOut += taker instanceof FloorFinder ? taker.others : taker.leftOut
   return {
     selection,
     sequences,
     unknown,
     ...(removed > 0 && { removed }),
+    ...(leftOut > 0 && { leftOut }),
     since,
     files,
     rows,

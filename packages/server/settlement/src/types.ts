@@ -49,6 +49,8 @@ export interface SortedDocuments {
   readonly unknown: readonly ListedFloor[]
   /** How many documents were skipped because their period is closed or their sequence was removed. */
   readonly removed?: number
+  /** How many rows the options have left out, such as those of another branch or series. */
+  readonly leftOut?: number
   /** The first period to compare, if the user gave one. The documents of earlier periods are archived. */
   readonly since: string | undefined
   readonly files: number
@@ -264,6 +266,7 @@ export type Note = Line<
   | 'datedByRestore'
   | 'noRows'
   | 'removed'
+  | 'unselected'
   | 'invoicesOnly'
   | 'onlyListed'
   | ListPart['code']

@@ -1,5 +1,5 @@
 import { type TableOptions, uselessOptions } from './columns/options.ts'
-import type { ColumnChoices, TableColumns, WordState } from './columns/roles.ts'
+import type { ColumnChoices, EmptyCells, TableColumns, WordState } from './columns/roles.ts'
 import type { DocumentRow } from './columns/rows.ts'
 import { Tables } from './columns/tables.ts'
 import type { DocumentChoices } from './documents/choice.ts'
@@ -48,11 +48,9 @@ export class DocumentList {
   isText = true
   isInvoices = false
   groups: readonly InvoiceGroup[] = []
-  /** Titles of the columns that are not read. */
-  readonly unused = new Set<string>()
   /** Which invoices were read, and what was left out. */
   readonly notes: Sentence[] = []
-  /** Warnings about unclear columns, unknown status words, and options that had no effect. `read` fills this list. */
+  /** Warnings about repeated numbers, and about options that had no effect. `read` fills this list. */
   readonly warnings: Sentence[] = []
   readonly files: number
   readonly #inputs: readonly DocumentInput[]
@@ -65,8 +63,7 @@ export class DocumentList {
   constructor(inputs: readonly DocumentInput[], options: DocumentListOptions = {}) {
     this.files = inputs.length
     this.#inputs = inputs
-    const isChanging = options.isChanging && !options.isUnattended
-    this.#options = { ...options, isChanging, onChoice: (choices) => Object.assign(this.#chosen, choices) }
+    this.#options = { ...options, onChoice: (choices) => Object.assign(this.#chosen, choices) }
     this.#tables = new Tables(this.#options)
   }
 
@@ -77,16 +74,11 @@ export class DocumentList {
     return this.#tables.all.map(({ columns }) => columns)
   }
 
-  /**
-   * The questions about the files (which issuer, which column, what a status word means) for which `read` had to guess
-   * the answer. Each message names the command-line option that gives the answer.
-   */
-  get guesses(): Record<'issuer' | 'column' | 'status', Sentence | undefined> {
-    return {
-      issuer: this.#reader?.invoices.issuerDoubt,
-      column: this.#tables.all.find(({ openDoubt }) => openDoubt)?.openDoubt,
-      status: this.#tables.words.warnings[0],
-    }
+  /** How many rows of tables were left out because they have another series, model or issuer than the chosen one. */
+  get leftOut(): number {
+    return this.#tables.all
+      .flatMap(({ rows }) => Object.values(rows.leftOut))
+      .reduce((sum, one) => sum + one, 0)
   }
 
   /**
@@ -103,11 +95,18 @@ export class DocumentList {
    * The user's answers to the questions that `read` asked about the files, in the form of options. A later run with
    * these options need not ask again.
    */
-  get answers(): DocumentChoices & { columns: ColumnChoices; statuses: Record<string, WordState> } {
+  get answers(): DocumentChoices & {
+    columns: ColumnChoices
+    ignored: string[]
+    emptyCells: EmptyCells | undefined
+    statuses: Record<string, WordState>
+  } {
     const { all, words } = this.#tables
     return {
       ...this.#chosen,
       columns: Object.assign({}, ...all.map(({ answers }) => answers)),
+      ignored: [...new Set(all.flatMap(({ ignored }) => ignored))],
+      emptyCells: all.find(({ emptyCells }) => emptyCells)?.emptyCells,
       statuses: Object.fromEntries(words.answers),
     }
   }
@@ -179,7 +178,6 @@ export class DocumentList {
   ): AsyncGenerator<readonly DocumentRow[], boolean> {
     const { output, table } = yield* this.#tables.read(chunks, label, isPipe)
     if (output.rows === 0 && !output.isComplete) throw refusal('empty')
-    for (const title of table?.unused ?? []) this.unused.add(title)
     // A query names the sequence in each of its rows, so there an empty row is none of them.
     const added = table?.has('sequence') && !output.isComplete ? output.emptyRows : 0
     this.rows += output.rows - added

@@ -1,6 +1,16 @@
 // Only for the other packages of this project.
 
-export { type ColumnChoices, ROLES, type TableColumns, WORD_STATES, type WordState } from './columns/roles.ts'
+export { describeColumn } from './columns/questions.ts'
+export {
+  type ColumnAnswer,
+  type ColumnChoices,
+  EMPTY_CELLS,
+  type EmptyCells,
+  ROLES,
+  type TableColumns,
+  WORD_STATES,
+  type WordState,
+} from './columns/roles.ts'
 export { say as columnText } from './columns/texts.ts'
 export {
   type DocumentInput,

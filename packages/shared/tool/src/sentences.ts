@@ -61,7 +61,8 @@ export type Formats = Readonly<Record<string, (value: string | number, name: str
 
 /**
  * Puts values into a text. One that is missing stays visible as `?`. `{count:gap|gaps}` chooses by the number, and
- * `{name:omitted}` is not shown. Commas part the items of a list, or semicolons with `{name:clauses}`.
+ * `{name:omitted}` is not shown. Commas part the items of a list, semicolons with `{name:clauses}`, or spaces with
+ * `{name:words}`.
  *
  * In a suggested command, `{name:arg}` is quoted for a shell, `{namespace:options}` is `-n` with the namespace, and
  * `{scope:options}` has company, branch and period too.
@@ -84,7 +85,7 @@ export function fill(
     const write = (one: string | number | Sentence) =>
       one instanceof Sentence ? inner(one) : (formats[format]?.(one, name) ?? String(one))
     if (!Array.isArray(value)) return write(value as string | number | Sentence)
-    return value.map(write).join(format === 'clauses' ? '; ' : ', ')
+    return value.map(write).join(format === 'clauses' ? '; ' : format === 'words' ? ' ' : ', ')
   })
 }
 

@@ -73,7 +73,7 @@ function listOf(invoices: readonly Invoice[], format: Format, series: string | u
     chunks: Readable.from([Buffer.from(text)]),
     isPipe: false,
   }))
-  return new DocumentList(inputs, { series, isChanging: true, cnpj: format === 'xml' ? ISSUER : undefined })
+  return new DocumentList(inputs, { series, cnpj: format === 'xml' ? ISSUER : undefined })
 }
 
 class Office {

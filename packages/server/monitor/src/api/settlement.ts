@@ -1,5 +1,5 @@
 import type { SettlementPlan } from '@tranca/settlement'
-import type { ColumnChoices, WordState } from '@tranca/tool/internal'
+import type { ColumnChoices, EmptyCells, WordState } from '@tranca/tool/internal'
 
 export const uploadLimits = {
   /** Bytes of all files of one list. */
@@ -39,8 +39,8 @@ export interface SettlementStart {
   /** `plan` asks for bytes and choices as it reads: see {@link Wanted}. Otherwise `upload` sends the files beforehand. */
   readonly isInteractive: boolean
   /**
-   * True if the server may also ask the user to review the columns of each uploaded table, and to choose among several
-   * invoice series or fiscal models. The questions come in replies to `plan`, and only if `isInteractive` is set.
+   * True if the server may also ask the user to review the columns of each uploaded table. The question comes in a
+   * reply to `plan`, and only if `isInteractive` is set.
    */
   readonly showsColumns?: boolean
   /**
@@ -48,6 +48,10 @@ export interface SettlementStart {
    * means that the uploaded table has no such column.
    */
   readonly columns?: ColumnChoices
+  /** The titles of the columns that do not matter. */
+  readonly ignored?: readonly string[]
+  /** Whether a row with an empty branch, series, model or issuer has that of the row above, or none. */
+  readonly emptyCells?: EmptyCells | undefined
   /**
    * The meaning of each word in an uploaded table's status column that the file reader does not know, such as `{
    * Anulada: 'voided' }`. The caller supplies these meanings before the files are read.
@@ -79,10 +83,10 @@ export interface ColumnsView {
   }[]
   readonly options: readonly { readonly title: string; readonly examples: readonly string[] }[]
   /**
-   * Warnings about columns of the uploaded table that will be ignored, although they may hold an important field, such
-   * as the invoice's series.
+   * The columns that are not read, although they may hold a field such as the status. `at` is the position in `options`,
+   * from 1. The answer lists those that do not matter, after the positions for `roles`.
    */
-  readonly doubts: readonly string[]
+  readonly doubts: readonly { readonly at: number; readonly text: string }[]
 }
 
 /** A question to the user about the uploaded files: a choice among options, or a review of a table's columns. */
@@ -131,10 +135,9 @@ export interface PlanView extends Record<'refusals' | 'steps' | 'open' | 'notes'
   /** Only the plan that the person has seen is applied. */
   readonly version: number
   readonly rows: number | undefined
-  readonly unusedColumns: readonly string[]
   /** Notes for the user on which columns or invoices were read from the uploaded files, and which were left out. */
   readonly fileNotes?: readonly string[]
-  /** Warnings about unclear columns in the uploaded files, and about options that have no effect on those files. */
+  /** Warnings about repeated numbers in the uploaded files, and about options that have no effect on those files. */
   readonly warnings?: readonly string[]
   readonly questions: readonly QuestionView[]
   readonly lastNumbers: readonly LastNumber[]

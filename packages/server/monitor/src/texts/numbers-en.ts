@@ -46,7 +46,10 @@ export const numbersEn: typeof numbersPtBr = {
     none: 'No column',
     examples: (values: readonly string[]) =>
       values.length === 0 ? 'The column is empty.' : `For example: ${values.join(', ')}`,
-    others: (titles: string) => `Other columns: ${titles}.`,
+    doubts: 'These columns are not read:',
+    irrelevant:
+      'None of them holds the status at the tax authority, the series, the model, the issuer or the branch.',
+    undecided: 'Choose each such column above, or confirm that there is none.',
     item: 'Only if each item of an invoice has its own row.',
   },
   unsent: {
@@ -82,7 +85,6 @@ export const numbersEn: typeof numbersPtBr = {
     plan: 'The plan',
     noList: 'No list was used.',
     read: (files: string, rows: string) => `Rows read from ${files}: ${rows}.`,
-    unusedColumns: (titles: string) => `Columns that were not read: ${titles}.`,
     moreQuestions: (count: number) =>
       `If you know more than this: ${count} optional ${count === 1 ? 'question' : 'questions'}`,
     unchanged: 'Nothing has changed yet.',

@@ -45,7 +45,9 @@ export const numbersPtBr = {
     none: 'Nenhuma coluna',
     examples: (values: readonly string[]) =>
       values.length === 0 ? 'A coluna está vazia.' : `Por exemplo: ${values.join(', ')}`,
-    others: (titles: string) => `Outras colunas: ${titles}.`,
+    doubts: 'Estas colunas não são lidas:',
+    irrelevant: 'Nenhuma delas indica a situação na Sefaz, a série, o modelo, o emitente ou a filial.',
+    undecided: 'Escolha acima cada coluna que indica um desses campos, ou confirme que não há nenhuma.',
     item: 'Só se há uma linha para cada item da nota.',
   },
   unsent: {
@@ -81,7 +83,6 @@ export const numbersPtBr = {
     plan: 'O plano',
     noList: 'Nenhuma lista foi usada.',
     read: (files: string, rows: string) => `Linhas lidas de ${files}: ${rows}.`,
-    unusedColumns: (titles: string) => `Colunas que não foram lidas: ${titles}.`,
     moreQuestions: (count: number) =>
       `Se você sabe mais do que isto: ${count} ${count === 1 ? 'pergunta opcional' : 'perguntas opcionais'}`,
     unchanged: 'Nada mudou ainda.',

@@ -107,6 +107,8 @@ const { say } = catalog(
     onlyListed:
       'Only the range of the list is compared, so a lost first or last document is not found. Check that the list begins right after the one before it, and ends with the last document of its period.',
     removed: 'Documents of closed periods and removed sequences, which were not compared: {count}.',
+    unselected:
+      'Rows left out because they are not of the chosen counter, series, model, issuer or range: {count}.',
     leftOut: '{counter}: the list lacks the oldest numbers, {numbers}. They count as archived.',
     notCompared: '{counter}: the list has none of its documents, so they were not compared.',
     tooNew: '{counter}: not compared, because they are open or too new for the list: {count}.',
@@ -254,6 +256,8 @@ const { say } = catalog(
     onlyListed:
       'Só a faixa da lista é comparada, por isso a perda do primeiro ou do último documento não aparece. Confira se a lista começa logo após a anterior e termina no último documento do período.',
     removed: 'Documentos de períodos fechados e de sequências removidas, que não foram comparados: {count}.',
+    unselected:
+      'Linhas deixadas de fora por não serem do contador, série, modelo, emitente ou intervalo escolhido: {count}.',
     leftOut: '{counter}: faltam na lista os números mais antigos, {numbers}. Eles contam como arquivados.',
     notCompared: '{counter}: a lista não tem nenhum documento dele, por isso não houve comparação.',
     tooNew: '{counter}: não comparados, por estarem em aberto ou serem mais novos que a lista: {count}.',

@@ -1,8 +1,18 @@
 import { excerpt } from '../documents/choice.ts'
 import { plainTitle } from '../read-table.ts'
-import { type ColumnChoices, HINTS, modelOf, type Places, ROLES, type Role, TITLES } from './roles.ts'
-import { judgeStatus } from './status.ts'
+import {
+  type ColumnChoices,
+  HINTS,
+  modelOf,
+  type Places,
+  REPORT_NUMBER,
+  ROLES,
+  type Role,
+  TITLES,
+} from './roles.ts'
+import { isTaxStatus } from './status.ts'
 import { flagOf, refusal, say } from './texts.ts'
+import { digitsOf } from './watch.ts'
 
 const TITLES_SHOWN_MAX = 50
 
@@ -27,6 +37,8 @@ interface Wishes {
   readonly hasSequences?: boolean
   readonly series?: string | undefined
   readonly model?: string | undefined
+  /** Returns true for the company or the branch if the sequence does not count by it. Its column is then not read. */
+  isUncounted(role: Role): boolean
 }
 
 /**
@@ -49,12 +61,15 @@ export async function placesIn(
 ): Promise<Places> {
   const { titles, plain, cells, line } = sample
   const places = chosenPlaces(sample, chosen)
+  for (const role of ['company', 'branch'] as const)
+    if (places[role] !== undefined && wishes.isUncounted(role))
+      throw refusal('uncounted', { role: say(role), title: excerpt(chosen[role]!), flag: flagOf(role) })
   const free = (fits: (title: string, at: number) => boolean) =>
     plain.flatMap((title, at) => (!Object.values(places).includes(at) && fits(title, at) ? [at] : []))
   const isOpen = (role: keyof Places) =>
     !(role in places) && chosen[role as keyof ColumnChoices] === undefined
-  for (const role of ['company', 'branch', 'period', 'series', 'sequence'] as const) {
-    if (!isOpen(role)) continue
+  for (const role of ['company', 'branch', 'period', 'series', 'issuer', 'sequence'] as const) {
+    if (!isOpen(role) || ((role === 'company' || role === 'branch') && wishes.isUncounted(role))) continue
     const found = free((title) => TITLES[role].test(title))
     // A group heading such as `Filial: 0101` is listed as a column whose title ends with a colon. Real columns come
     // first.
@@ -83,10 +98,23 @@ export async function placesIn(
   if (wishes.series !== undefined) takeOnly('series', (title) => HINTS.series.test(title))
   takeOnly('model', (title, at) => HINTS.model.test(title) && areModels(valuesAt(at)))
   if (wishes.model !== undefined) takeOnly('model', (_, at) => areModels(valuesAt(at)))
-  takeOnly('status', (title, at) => HINTS.status.test(title) && judgeStatus(title, valuesAt(at)) === 'sure')
+  takeOnly('status', (title, at) => isTaxStatus(title, valuesAt(at)))
   takeOnly('item', (title, at) => HINTS.item.test(title) && arePositions(cells[at]!, cells[places.number]!))
   if (places.status !== undefined) takeOnly('protocol', (title) => HINTS.protocol.test(title))
   return places
+}
+
+/**
+ * Returns the other columns that may hold the document numbers, if those are read from a column with a vague title such
+ * as `Número`. The title `number` does not count as vague, because the manual recommends it for queries.
+ */
+export function rivalsOfNumber({ plain, cells, numberAt }: Sample): number[] {
+  if (!/^(?:numero|num|nro?\.?|n[º°])$/.test(plain[numberAt] ?? '')) return []
+  const differs = (cell: string, row: number) =>
+    /^\D{0,10}[\d.]{1,12}$/.test(cell) && digitsOf(cell) !== digitsOf(cells[numberAt]![row]!)
+  return [...plain.keys()].filter(
+    (at) => (REPORT_NUMBER.test(plain[at]!) || TITLES.number.test(plain[at]!)) && cells[at]!.some(differs),
+  )
 }
 
 function chosenPlaces({ titles, plain, numberAt }: Sample, chosen: ColumnChoices): Places {

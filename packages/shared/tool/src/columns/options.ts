@@ -1,7 +1,16 @@
 import type { ReaderOptions } from '../documents/file-reader.ts'
 import type { Sentence } from '../sentences.ts'
-import { type ColumnChoices, ROLES, type TableColumns, type WordState } from './roles.ts'
+import {
+  type ColumnAnswer,
+  type ColumnChoices,
+  type EmptyCells,
+  ROLES,
+  type TableColumns,
+  type WordState,
+} from './roles.ts'
 import { flagOf, say } from './texts.ts'
+
+export type KnownCounter = Readonly<Record<'name' | 'company' | 'branch', string>>
 
 export interface TableOptions extends ReaderOptions {
   /** True if a column titled `sequence` is known to hold the name of each row's sequence. */
@@ -13,21 +22,20 @@ export interface TableOptions extends ReaderOptions {
   readonly columns?: ColumnChoices | undefined
   /** The meanings that a person has given to words of the status column. */
   readonly statuses?: Readonly<Record<string, WordState>> | undefined
+  /** The titles of the columns that a person has called irrelevant. */
+  readonly ignored?: readonly string[] | undefined
+  /** What an empty cell means in a column of companies, branches, series, models or issuers. */
+  readonly emptyCells?: EmptyCells | undefined
   /**
-   * True if the rows will be used to change the cluster's data. The reader then asks about an unclear column or status
-   * word instead of only warning, and refuses the file if nobody answers.
+   * Shows a person the columns of a table before its rows are read. After each answer, it is called again. It returns
+   * undefined to leave the open questions to `ask`.
    */
-  readonly isChanging?: boolean | undefined
+  readonly review?: ((table: TableColumns) => Promise<ColumnAnswer | undefined>) | undefined
   /**
-   * Shows a person the columns of a table before its rows are read. If the callback returns changed columns, it is
-   * called again with the new choice. It returns undefined to accept the columns.
+   * Returns the cluster's counters. They tell whether a sequence counts by branch, and whether a cell such as `01 - SP`
+   * is a whole code or a code with a name.
    */
-  readonly review?: ((table: TableColumns) => Promise<ColumnChoices | undefined>) | undefined
-  /**
-   * Returns the company and branch codes that the cluster knows. The reader usually shortens a cell such as `01 - SP`
-   * to `01`, but not if the whole cell is a known code.
-   */
-  readonly knownCodes?: (() => Promise<ReadonlySet<string>>) | undefined
+  readonly counters?: (() => Promise<readonly KnownCounter[]>) | undefined
   /**
    * The name of the cluster's numbering sequence with which the files are compared. Rows of another sequence, company
    * or branch raise no questions or warnings.
@@ -42,15 +50,16 @@ export function uselessOptions(
   options: TableOptions,
   { isInvoices, hasWorkbook }: { readonly isInvoices: boolean; readonly hasWorkbook: boolean },
 ): Sentence[] {
-  const { cnpj, sheet, column, statuses = {} } = options
+  const { sheet, column, statuses = {}, ignored = [], emptyCells } = options
   const columns = { ...options.columns, number: options.columns?.number ?? column }
   const ofTables = [
     ...ROLES.filter((role) => columns[role] !== undefined).map(flagOf),
     ...(Object.keys(statuses).length > 0 ? ['--status'] : []),
+    ...(ignored.length > 0 ? ['--ignore-column'] : []),
+    ...(emptyCells === undefined ? [] : ['--empty-cells']),
   ]
   return [
     ...(isInvoices ? ofTables.map((flag) => say('onlyTables', { flag })) : []),
-    ...(!isInvoices && cnpj !== undefined ? [say('onlyInvoices', { flag: '--cnpj' })] : []),
     ...(!hasWorkbook && sheet !== undefined ? [say('onlyWorkbooks', { flag: '--sheet' })] : []),
   ]
 }

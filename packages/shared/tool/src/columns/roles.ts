@@ -2,8 +2,20 @@ import type { RowState } from '../documents/row-state.ts'
 import type { Sentence } from '../sentences.ts'
 
 /** The roles that a person can give to a table's column. `item` is the position of an item in its document. */
-export const ROLES = ['number', 'series', 'model', 'company', 'branch', 'status', 'item'] as const
+export const ROLES = ['number', 'status', 'series', 'model', 'issuer', 'company', 'branch', 'item'] as const
 export type Role = (typeof ROLES)[number]
+
+/** The roles whose values each have a numbering of their own, so that a counter has only one value of each. */
+export const NUMBERINGS = ['series', 'model', 'issuer'] as const satisfies Role[]
+export type NumberingRole = (typeof NUMBERINGS)[number]
+
+/** The roles whose value a report may print only in the first row of a group. */
+export const GROUPED = ['company', 'branch', ...NUMBERINGS] as const satisfies Role[]
+export type GroupedRole = (typeof GROUPED)[number]
+
+/** What an empty cell of such a role means: the value of the row above, or that the row has no value. */
+export const EMPTY_CELLS = ['above', 'empty'] as const
+export type EmptyCells = (typeof EMPTY_CELLS)[number]
 
 /**
  * The position of the column for each role. The columns of period, sequence and protocol are only detected, never
@@ -21,19 +33,19 @@ export type ColumnChoices = { readonly [Name in Role]?: string | undefined }
 export const WORD_STATES = ['document', 'voided', 'rejected', 'unanswered'] as const satisfies RowState[]
 export type WordState = (typeof WORD_STATES)[number]
 
-/**
- * A suspicion that an unused column holds, for example, the series or the status. Reading the column would then change
- * the result.
- */
+/** A column that is not read, although it may hold something that changes the result, such as the series or the status. */
 export interface ColumnDoubt {
-  readonly role: Role
   readonly title: string
-  /**
-   * True if a person must decide about the column before the cluster's data is changed. Otherwise the doubt is only a
-   * warning.
-   */
-  readonly needsAnswer: boolean
-  readonly text: Sentence
+  /** Some of the column's values. */
+  readonly values: readonly string[]
+  /** The role that the column's title or values suggest, if they suggest one. */
+  readonly role?: Role | undefined
+}
+
+/** What a person has said about the columns of a table: which ones to read for a role, and which ones do not matter. */
+export interface ColumnAnswer {
+  readonly columns?: ColumnChoices
+  readonly ignored?: readonly string[]
 }
 
 /** Describes which columns of a table are read, and for what. Files with the same column titles share one description. */
@@ -49,10 +61,12 @@ export interface TableColumns {
   readonly examples: readonly (readonly string[])[]
   /** The title of the column that is read for each role, such as the series. A role without a column is absent. */
   readonly taken: ColumnChoices
+  /** The roles that a column can have. A sequence that does not count by branch has no use for a column of branches. */
+  readonly roles: readonly Role[]
   readonly doubts: readonly ColumnDoubt[]
   /**
-   * True if the table has only one column, or if all its columns are read and have the standard titles from the manual.
-   * A person then need not review the columns.
+   * True if the table has only one column, or if all its columns have the titles that the manual gives for a query. A
+   * person then need not review the columns.
    */
   readonly isPlain: boolean
   /** A sentence for the user that says which column is read as the number, the series, and so on. */
@@ -72,7 +86,16 @@ export const TITLES = {
   series:
     /^(?:(?:invoice|document|doc|[a-z][a-z0-9]{1,2})[ _])?series?(?:[ _](?:d[ao][ _])?(?:nota|nfe?|documento))?$/,
   sequence: /^(?:sequence|sequencia)$/,
+  issuer: /^(?:cnpj[ _](?:d[oa][ _])?(?:emitente|emissor|emit\.?)|emit_?cnpj|issuer)$/,
 } as const
+
+/** Returns true for a title that an SQL query gives to a column that is read: one word, all in lower or in upper case. */
+export function isQueryTitle(title: string): boolean {
+  return (
+    /^(?:[a-z\d_]*|[A-Z\d_]+)$/.test(title) &&
+    Object.values(TITLES).some((one) => one.test(title.toLowerCase()))
+  )
+}
 
 /**
  * Patterns of the column titles that only suggest a role. A column gets that role only with further evidence, such as
@@ -81,7 +104,9 @@ export const TITLES = {
 export const HINTS = {
   series: /(?<![a-z])ser(?:ies?)?(?![a-z])|^serie/,
   model: /(?<![a-z])mod(?:el|elo)?(?![a-z])/,
-  status: /status|situac|cstat|sefaz|retorno|(?<![a-z])(?:sit|state)(?![a-z])/,
+  status: /status|situac|cstat|sefaz|retorno|(?<![a-z])sit(?![a-z])/,
+  issuer: /emitente|emissor|issuer|fornecedor|supplier|(?<![a-z])emit(?![a-z])/,
+  branch: /filia[il]|branch|estab|empresa|company|loja|store|unidade/,
   item: /(?<![a-z])n?item(?![a-z])/,
   protocol: /protocol|^nprot$/,
 } as const
@@ -105,3 +130,25 @@ export function modelOf(cell: string): string | undefined {
     MODEL_NAMES.get(cell.toLowerCase().replace('-', ''))
   )
 }
+
+/** Where the parts of an invoice's access key are. `numbering` is the issuer, the model and the series together. */
+const KEY_PARTS = { issuer: [6, 20], model: [20, 22], series: [22, 25], numbering: [6, 25] } as const
+const KEY_LENGTH = 44
+
+/** Returns a part of an invoice's access key (chave de acesso), or undefined if the cell holds no key. */
+export function accessKeyPart(cell: string, part: keyof typeof KEY_PARTS): string | undefined {
+  if (cell.length < KEY_LENGTH) return undefined
+  const key = /^\D{0,4}(\d{6}[\dA-Z]{12}\d{26})$/.exec(cell.replace(/[ .]/g, ''))?.[1]
+  return key?.slice(...KEY_PARTS[part])
+}
+
+/**
+ * Normalizes a code by removing the differences that a spreadsheet may introduce: leading zeros, a trailing `.0`, and
+ * case.
+ */
+export const loose = (code: string): string =>
+  code
+    .trim()
+    .replace(/[.,]0+$/, '')
+    .replace(/^0+(?=.)/, '')
+    .toLowerCase()

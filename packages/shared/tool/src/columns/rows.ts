@@ -1,38 +1,58 @@
 import { excerpt } from '../documents/choice.ts'
 import type { RowState } from '../documents/row-state.ts'
-import { type Sentence, SentenceError } from '../sentences.ts'
+import type { Groups } from './groups.ts'
 import { Items } from './items.ts'
 import type { TableOptions } from './options.ts'
-import { modelOf, type Places } from './roles.ts'
+import {
+  accessKeyPart,
+  GROUPED,
+  type GroupedRole,
+  loose,
+  modelOf,
+  NUMBERINGS,
+  type NumberingRole,
+  type Places,
+} from './roles.ts'
 import type { StatusWords } from './status-words.ts'
-import { say } from './texts.ts'
+import { refusal, say } from './texts.ts'
 import { ColumnWatch } from './watch.ts'
 
-const FIELDS = ['company', 'branch', 'period', 'series', 'sequence'] as const
+type Field = 'company' | 'branch' | 'period' | 'series' | 'sequence'
 
 /**
  * A document number that was read from a file, with its company, branch and so on. A field that the file lacks is
  * absent.
  */
-export type DocumentRow = Readonly<Partial<Record<(typeof FIELDS)[number], string>>> & {
+export type DocumentRow = Readonly<Partial<Record<Field, string>>> & {
   readonly line: number
   readonly number: string
   /** The state of the number at the tax authority. If it is absent, the number counts as used by a document. */
   readonly taxState?: RowState
   /** The authority's protocol number for a `voided` number. */
   readonly taxProtocol?: string
-  /**
-   * True if the row's status column has an unknown word that the user has not explained. The row's number is then
-   * assumed to be used by a document.
-   */
-  readonly isStateGuessed?: true
 }
-type Row = { -readonly [Field in keyof DocumentRow]: DocumentRow[Field] }
+type Row = { -readonly [Name in keyof DocumentRow]: DocumentRow[Name] }
 
 /** A row of a table, with a function that returns the value of each column. */
 export interface Cells {
   readonly line: number
   cellAt(at: number): string
+}
+
+/** How the rows of a table are read. */
+export interface Reading {
+  readonly titles: readonly string[]
+  readonly places: Places
+  /** The positions of the columns that are not read, and that nobody has called irrelevant. */
+  readonly watched: readonly number[]
+  /** The company and branch codes of the cluster's counters. */
+  readonly codes: ReadonlySet<string>
+  readonly groups: Groups
+  readonly words: StatusWords
+  /** The series, model and issuer to keep. Rows of another one are left out. */
+  readonly wanted: Readonly<Partial<Record<NumberingRole, string | undefined>>>
+  /** True for a first look at the first rows, which neither asks about status words nor refuses a mixture. */
+  readonly isTrial: boolean
 }
 
 /**
@@ -42,98 +62,101 @@ export interface Cells {
 const NAMED_CODE = /^(?=[a-z]*\d)([a-z\d]{1,12})(?:\s+[-–]\s+\p{L}|[-–]\p{L}{4})/iu
 const PROTOCOL = /^\d{15,17}$/
 const COUNTERS_MAX = 100_000
+const MIXED_MAX = 50
 
 /** Turns the rows of a table into documents, once its columns are chosen. */
 export class DocumentRows {
   readonly watch: ColumnWatch
-  /**
-   * How many rows have the fiscal model (such as 55 for NF-e) that the option `model` selects, and how many have
-   * another one.
-   */
-  readonly counts = { ofModel: 0, ofOtherModels: 0 }
-  /** The warning about the first counter that has documents of two fiscal models, such as NF-e and NFC-e. */
-  mixedModels: Sentence | undefined
-  readonly #titles: readonly string[]
-  readonly #places: Places
-  readonly #fields: readonly (readonly [(typeof FIELDS)[number], number])[]
+  /** How many rows have the wanted series, model and issuer. */
+  kept = 0
+  /** How many rows were left out because they have another series, model or issuer. */
+  readonly leftOut: Record<NumberingRole, number> = { series: 0, model: 0, issuer: 0 }
+  /** The different series, models or issuers that a trial has found in one counter, each with one of its cells. */
+  readonly mixtures = new Map<NumberingRole, Map<string, string>>()
+  readonly #reading: Reading
   readonly #options: TableOptions
-  readonly #words: StatusWords | undefined
+  readonly #grouped: readonly GroupedRole[]
+  readonly #numberings: readonly NumberingRole[]
   readonly #items = new Items()
-  /** The fiscal model (such as 55 for NF-e) of the first document that was read for each counter. */
-  readonly #models = new Map<string, string>()
+  /** The values of the current row. A role keeps its value while its cells are empty and mean "as above". */
+  readonly #values: Partial<Record<GroupedRole, string>> = {}
+  /** The series, model and issuer of the first document of each counter. */
+  readonly #firsts = new Map<string, Partial<Record<GroupedRole, string>>>()
   #last: { readonly row: Row; readonly counter: string } | undefined
-  #knownCodes: ReadonlySet<string> | undefined
 
-  /**
-   * @param words interprets the status column. It is undefined for a trial read of the first rows, which only collects
-   *   statistics about the columns, and neither asks questions nor refuses the file.
-   */
-  constructor(
-    { titles, plain }: { readonly titles: readonly string[]; readonly plain: readonly string[] },
-    places: Places,
-    options: TableOptions,
-    words?: StatusWords,
-  ) {
-    this.watch = new ColumnWatch(plain, places)
-    this.#titles = titles
-    this.#places = places
-    this.#fields = FIELDS.flatMap((field) => (places[field] === undefined ? [] : [[field, places[field]]]))
+  constructor(reading: Reading, options: TableOptions) {
+    this.watch = new ColumnWatch(reading.watched)
+    this.#reading = reading
     this.#options = options
-    this.#words = words
+    this.#grouped = GROUPED.filter((role) => reading.places[role] !== undefined)
+    this.#numberings = NUMBERINGS.filter((role) => reading.places[role] !== undefined)
   }
 
   /** Converts rows of the table into documents. @throws SentenceError */
   async from(rows: readonly Cells[]): Promise<DocumentRow[]> {
-    const { number, status, protocol } = this.#places
+    const { titles, places, groups, words, isTrial } = this.#reading
+    const { status, protocol } = places
     const documents: DocumentRow[] = []
     for (const cells of rows) {
-      const row: Row = { line: cells.line, number: cells.cellAt(number) }
-      for (const [field, at] of this.#fields) {
-        const cell = cells.cellAt(at)
-        const code = field === 'period' || field === 'sequence' ? undefined : NAMED_CODE.exec(cell)?.[1]
-        if (code !== undefined) this.#knownCodes ??= (await this.#options.knownCodes?.()) ?? new Set()
-        const isWhole =
-          code === undefined || this.#knownCodes!.has(cell) || this.#options[field as 'branch'] === cell
-        row[field] = isWhole ? cell : code
+      const row: Row = { line: cells.line, number: cells.cellAt(places.number) }
+      for (const role of this.#grouped) {
+        const cell = cells.cellAt(places[role]!)
+        if (cell !== '') this.#values[role] = this.#codeIn(role, cell)
+        else if (row.number !== '') {
+          const meaning = groups.known(role) ?? (await groups.ask(role, row.line))
+          this.#values[role] = meaning === 'above' ? (this.#values[role] ?? '') : ''
+        }
+        if (role !== 'model' && role !== 'issuer') row[role] = this.#values[role] ?? ''
       }
-      const isCompared = row.number !== '' && this.#isSelected(row)
+      if (places.period !== undefined) row.period = cells.cellAt(places.period)
+      if (places.sequence !== undefined) row.sequence = cells.cellAt(places.sequence)
+      const isCompared = this.#isSelected(row)
       if (row.number !== '' && !this.#keeps(row, cells, isCompared)) continue
-      if (status !== undefined && this.#words !== undefined && row.number !== '') {
-        const word = cells.cellAt(status)
+      if (status !== undefined && row.number !== '') {
+        const [word, title] = [cells.cellAt(status), titles[status]!]
         const state =
-          this.#words.known(word) ??
-          (isCompared ? await this.#words.learn(word, row.line, excerpt(this.#titles[status]!)) : 'document')
-        if (state === undefined) row.isStateGuessed = true
-        else if (state !== 'document') row.taxState = state
+          words.known(word, title) ??
+          (isCompared && !isTrial ? await words.learn(word, row.line, title) : undefined)
+        if (state !== undefined && state !== 'document') row.taxState = state
         if (state === 'voided' && protocol !== undefined && PROTOCOL.test(cells.cellAt(protocol)))
           row.taxProtocol = cells.cellAt(protocol)
       }
+      if (isCompared) this.watch.add(this.#counterOf(row), row.number, row.taxState === undefined, cells)
       documents.push(row)
     }
     return documents
   }
 
+  /** Returns the code that a cell names, such as `0101` for `0101 - MATRIZ`, or the series in an access key. */
+  #codeIn(role: GroupedRole, cell: string): string {
+    if (role === 'company' || role === 'branch') {
+      const isWhole = this.#reading.codes.has(cell) || this.#options[role] === cell
+      return isWhole ? cell : (NAMED_CODE.exec(cell)?.[1] ?? cell)
+    }
+    const code = accessKeyPart(cell, role) ?? cell
+    return role !== 'series' || this.#options.series === code ? code : (NAMED_CODE.exec(code)?.[1] ?? code)
+  }
+
   /**
-   * Returns false for a row to drop: one with another fiscal model than the selected one, or a further item of a
+   * Returns false for a row to drop: one of another series, model or issuer than the wanted one, or a further item of a
    * document that was already read.
    */
   #keeps(row: Row, cells: Cells, isCompared: boolean): boolean {
-    const { model: modelAt, item } = this.#places
-    const { model: asked } = this.#options
-    const model = modelAt === undefined ? '' : modelIn(cells.cellAt(modelAt))
-    if (modelAt !== undefined && asked !== undefined) {
-      const isAsked = model === modelIn(asked.trim())
-      this.counts[isAsked ? 'ofModel' : 'ofOtherModels'] += 1
-      if (!isAsked) return false
+    const { wanted, places } = this.#reading
+    const values = this.#values
+    const other = this.#numberings.find(
+      (role) => wanted[role] !== undefined && !isSame(role, wanted[role], values[role]!),
+    )
+    if (other !== undefined) {
+      this.leftOut[other] += 1
+      return false
     }
+    this.kept += 1
     const counter = this.#counterOf(row)
-    if (isCompared && model !== '' && this.#words !== undefined) this.#checkModel(counter, model, row.line)
-    if (item !== undefined) {
-      const document = [counter, row.period, row.series, model, row.number].join('\0')
-      if (!this.#items.isFirst(document, cells.cellAt(item))) return false
-    }
-    if (isCompared) this.watch.add(counter, row.number, (at) => cells.cellAt(at))
-    return true
+    if (isCompared && this.#numberings.length > 0) this.#checkUnmixed(counter, row.line)
+    if (places.item === undefined) return true
+    const document = [counter, row.period, values.series, values.model, values.issuer, row.number].join('\0')
+    return this.#items.isFirst(document, cells.cellAt(places.item))
   }
 
   /**
@@ -152,43 +175,50 @@ export class DocumentRows {
     return this.#last!.counter
   }
 
-  #checkModel(counter: string, model: string, line: number): void {
-    const first = this.#models.get(counter)
-    if (first === undefined && this.#models.size < COUNTERS_MAX) this.#models.set(counter, model)
-    if (first === undefined || first === model) return
-    this.mixedModels ??= say('models', { line, first: excerpt(first), second: excerpt(model) })
-    if (this.#options.isChanging) throw new SentenceError(this.mixedModels)
+  #checkUnmixed(counter: string, line: number): void {
+    const { places, titles, isTrial } = this.#reading
+    const firsts = this.#firsts.get(counter)
+    if (firsts === undefined) {
+      if (this.#firsts.size < COUNTERS_MAX) this.#firsts.set(counter, { ...this.#values })
+      return
+    }
+    for (const role of this.#numberings) {
+      const [first, second] = [firsts[role]!, this.#values[role]!]
+      // Each period may have a series of its own. The comparison checks that, because only it knows the periods.
+      if (isSame(role, first, second) || (role === 'series' && places.period !== undefined)) continue
+      if (!isTrial) {
+        const title = excerpt(titles[places[role]!]!)
+        const values = { line, title, first: excerpt(first), second: excerpt(second), role: say(role) }
+        throw refusal('mixed', { ...values, flag: `--${optionOf(role)}`, none: `--${role}-column none` })
+      }
+      const found = this.mixtures.getOrInsert(role, new Map([[codeOf(role, first), first]]))
+      if (found.size < MIXED_MAX) found.getOrInsert(codeOf(role, second), second)
+    }
   }
 
   /**
-   * Returns true if the row belongs to the sequence, company, branch and series that the options select. The comparison
-   * ignores all other rows later, so they must not raise questions here.
+   * Returns true if the row belongs to the sequence, company and branch that the options select. The comparison ignores
+   * all other rows later, so they must not raise questions here.
    */
   #isSelected(row: Row): boolean {
-    const { name, company, branch, series } = this.#options
+    const { name, company, branch } = this.#options
     const fits = (asked: string | undefined, cell: string | undefined) =>
       asked === undefined || cell === undefined || asked === cell || loose(asked) === loose(cell)
-    return (
-      fits(name, sequenceOf(row)) &&
-      fits(company, row.company) &&
-      fits(branch, row.branch) &&
-      fits(series, row.series)
-    )
+    return fits(name, sequenceOf(row)) && fits(company, row.company) && fits(branch, row.branch)
   }
 }
 
-/**
- * Normalizes a code by removing the differences that a spreadsheet may introduce: leading zeros, a trailing `.0`, and
- * case.
- */
-const loose = (code: string): string =>
-  code
-    .trim()
-    .replace(/[.,]0+$/, '')
-    .replace(/^0+(?=.)/, '')
-    .toLowerCase()
+/** Returns the name of the option that selects one series, model or issuer. */
+export const optionOf = (role: NumberingRole) => (role === 'issuer' ? 'cnpj' : role)
 
-const modelIn = (cell: string): string => modelOf(cell) ?? loose(cell)
+/** Returns the same text for all ways of writing one series, model or issuer. */
+function codeOf(role: NumberingRole, cell: string): string {
+  if (role === 'issuer') return loose(cell.replace(/[-./\s]/g, ''))
+  return (role === 'model' ? modelOf(cell.trim()) : undefined) ?? loose(cell)
+}
+
+const isSame = (role: NumberingRole, one: string, other: string): boolean =>
+  one === other || codeOf(role, one) === codeOf(role, other)
 
 /**
  * Returns the name of the row's sequence. A value with only digits is ignored, because the ERP then uses the column

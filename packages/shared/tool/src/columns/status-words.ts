@@ -1,13 +1,12 @@
 import { excerpt } from '../documents/choice.ts'
 import { plainTitle } from '../read-table.ts'
-import type { Sentence } from '../sentences.ts'
 import type { TableOptions } from './options.ts'
 import { WORD_STATES, type WordState } from './roles.ts'
 import { stateOf } from './status.ts'
 import { refusal, say } from './texts.ts'
 
 const UNKNOWN_MAX = 100
-const WARNINGS_MAX = 5
+const NAMED_MAX = 10
 const CACHED_MAX = 10_000
 
 /**
@@ -18,9 +17,10 @@ export class StatusWords {
   readonly answers = new Map<string, WordState>()
   readonly #options: TableOptions
   readonly #given: Map<string, WordState>
-  readonly #cache = new Map<string, WordState>()
-  /** The warning about each unknown word that nobody was asked about. */
-  readonly #unknown = new Map<string, Sentence>()
+  /** The states of the words that were seen, by the title of their column. */
+  readonly #cache = new Map<string, Map<string, WordState>>()
+  /** The unknown words that nobody has explained, each with the place where it first occurs. */
+  readonly #unknown = new Map<string, { readonly line: number; readonly title: string }>()
 
   constructor(options: TableOptions) {
     this.#options = options
@@ -29,42 +29,46 @@ export class StatusWords {
     )
   }
 
-  get warnings(): Sentence[] {
-    const first = [...this.#unknown.values()].slice(0, WARNINGS_MAX)
-    return first.length === 0 ? [] : [...first, say('wordsCount')]
-  }
-
-  known(cell: string): WordState | undefined {
+  known(cell: string, title: string): WordState | undefined {
     if (this.#unknown.has(cell)) return undefined
-    const state = this.#cache.get(cell) ?? this.#given.get(plainTitle(cell)) ?? stateOf(cell)
-    if (state !== undefined && this.#cache.size < CACHED_MAX) this.#cache.set(cell, state)
+    const cache = this.#cache.getOrInsertComputed(title, () => new Map())
+    const state = cache.get(cell) ?? this.#given.get(plainTitle(cell)) ?? stateOf(cell, plainTitle(title))
+    if (state !== undefined && cache.size < CACHED_MAX) cache.set(cell, state)
     return state
   }
 
   /**
-   * Asks a person what an unknown status word means. Without the option `isChanging`, it only keeps a warning, and
-   * returns undefined.
-   *
-   * @throws SentenceError if the person gives no answer
+   * Asks a person what an unknown status word means. Without an answer it returns undefined, and `close` refuses the
+   * files later, so that one message can name all such words.
    */
   async learn(cell: string, line: number, title: string): Promise<WordState | undefined> {
-    const { ask, isChanging } = this.#options
-    if (this.#unknown.has(cell) || this.#unknown.size >= UNKNOWN_MAX) return undefined
-    const word = excerpt(cell)
-    const text = say('word', { word, line, title })
-    // The message shows an example of how to assign a state to the unknown status word. Users copy that example, so it
-    // names the safest state: `unanswered` neither hides a gap in the numbering nor lets a number be issued again.
-    const advice = { text, example: `${word}=unanswered` }
-    if (!isChanging) {
-      this.#unknown.set(cell, say('wordAdvice', advice))
-      return undefined
-    }
-    if (this.answers.size >= UNKNOWN_MAX) throw refusal('tooManyWords', { title, max: UNKNOWN_MAX })
+    if (this.#unknown.has(cell)) return undefined
+    if (this.answers.size + this.#unknown.size >= UNKNOWN_MAX)
+      throw refusal('tooManyWords', { title: excerpt(title), max: UNKNOWN_MAX })
+    const place = { line, title: excerpt(title) }
+    const question = say('wordQuestion', { text: describe(cell, place) })
     const meanings = WORD_STATES.map((state) => say(state))
-    const state = WORD_STATES[(await ask?.(say('wordQuestion', { text }), meanings)) ?? -1]
-    if (state === undefined) throw refusal('wordAdvice', advice)
-    this.answers.set(cell, state)
-    this.#given.set(plainTitle(cell), state)
+    const answer = this.#unknown.size > 0 ? undefined : await this.#options.ask?.(question, meanings)
+    const state = WORD_STATES[answer ?? -1]
+    if (state === undefined) this.#unknown.set(cell, place)
+    else {
+      this.answers.set(cell, state)
+      this.#given.set(plainTitle(cell), state)
+    }
     return state
   }
+
+  /** @throws SentenceError if the meaning of a word is still unknown */
+  close(): void {
+    const unknown = [...this.#unknown].slice(0, NAMED_MAX)
+    if (unknown.length === 0) return
+    // The options name no state, because people copy such an example without checking it.
+    throw refusal('wordAdvice', {
+      words: unknown.map(([word, place]) => describe(word, place)),
+      options: unknown.map(([word]) => say('wordOption', { word: excerpt(word) })),
+    })
+  }
 }
+
+const describe = (word: string, place: { line: number; title: string }) =>
+  word === '' ? say('noWord', place) : say('word', { ...place, word: excerpt(word) })

@@ -1,6 +1,6 @@
 import { proofOf } from '../documents/invoice-status.ts'
 import { plainTitle } from '../read-table.ts'
-import { HINTS, type WordState } from './roles.ts'
+import type { WordState } from './roles.ts'
 
 /**
  * The known status words for each state. Each pattern must match the whole cell, because a phrase such as `Inutilização
@@ -26,20 +26,27 @@ const WORDS: readonly (readonly [WordState, RegExp])[] = [
 ]
 /** Words that show a column to be about the tax authority. */
 const FISCAL = /autoriz|authori[sz]ed|deneg|inutiliz/
-/**
- * Matches statuses of payments or orders. In a column with such words, `pending` or `rejected` is not about the tax
- * authority.
- */
-const COMMERCIAL =
-  /^(?:(?:un)?paid|open|closed|overdue|approved|posted|draft|shipped|refunded|(?:pag|(?:em )?abert|fechad|vencid|aprovad|quitad|faturad)[ao])$/
+/** Matches a cell that speaks of a rejection or a voiding, whatever else it says. */
+export const UNUSED_NUMBER = /rejei[tçc]|inutiliz|\b(?:rejected|voided)\b/i
+/** Matches a title that says "status", and at most that it is the invoice's. `Status do pagamento` does not match. */
+const STATUS_TITLE =
+  /^(?:(?:status|situacao|sit|cstat|retorno|state|sefaz|cod|codigo|d[aeo]|na|nota|fiscal|nfc?(?:-?e)?|ct-?e|doc|documento|invoice)(?:[ _.]+|$))+$/
 const DOCUMENT_NAME = /^(?:nf-?e|nfc-?e|ct-?e|nf|nota(?: fiscal)?) /
 /** Titles under which a bare number is a status code of the tax authority, and not a code of the ERP. */
 const CODE_TITLE = /cstat|sefaz/
+/** The tax authority's lowest code of a rejection. An ERP's own codes, such as 100, 200 and 300, would read as such. */
+const REJECTION_CODE_MIN = 200
 const VOIDED_CODE = '102'
 
-/** Returns the state that a cell of the status column names. Undefined means an unknown word or code. */
-export function stateOf(cell: string): WordState | undefined {
+/**
+ * Returns the state that a cell of the status column names. Undefined means an unknown word or code.
+ *
+ * @param title the column's title, in lower case and without accents
+ */
+export function stateOf(cell: string, title = ''): WordState | undefined {
   const [, code, rest] = /^(?:([1-9]\d{2,3})(?:$|\s*[-:]\s*))?(.*)$/s.exec(plainTitle(cell))!
+  const isOfAuthority = CODE_TITLE.test(title) || FISCAL.test(rest!) || UNUSED_NUMBER.test(rest!)
+  if (Number(code) >= REJECTION_CODE_MIN && !isOfAuthority) return undefined
   const word = rest!.replace(/\s+/g, ' ').replace(DOCUMENT_NAME, '').replace(/\.$/, '')
   return stateOfCode(code) ?? WORDS.find(([, pattern]) => pattern.test(word))?.[0]
 }
@@ -58,28 +65,13 @@ function stateOfCode(code: string | undefined): WordState | undefined {
 }
 
 /**
- * Judges whether a column holds the status of each invoice at the tax authority. `sure` means that it does. `maybe`
- * means that it might, and that reading it would change the state of a row.
+ * Returns true if both the title and the values of a column show that it holds each invoice's status at the tax
+ * authority. The title is in lower case and without accents.
  */
-export function judgeStatus(title: string, values: readonly string[]): 'sure' | 'maybe' | undefined {
-  const isTitled = HINTS.status.test(title)
-  const all = values.map(plainTitle).filter(Boolean)
-  // Bare numbers do not count as status words, because they may be amounts or the ERP's own codes.
-  const words = all.filter(
-    (value) => !/^\d+$/.test(value) && (isTitled || !/^\d/.test(value) || FISCAL.test(value)),
-  )
-  // If all values end in 0, such as 100, 200 and 300, they may be the ERP's own status codes instead of the tax
-  // authority's.
-  const isRound = all.every((value) => value.endsWith('0'))
-  const areCodes =
-    isTitled && !isRound && all.includes('100') && all.every((value) => stateOf(value) !== undefined)
-  const isFiscal = words.some((word) => FISCAL.test(word) && stateOf(word) !== undefined)
-  const isCommercial = words.some((word) => COMMERCIAL.test(word))
-  if (isTitled && !isCommercial && (isFiscal || (all.includes('100') && CODE_TITLE.test(title))))
-    return 'sure'
-  const others = (areCodes ? all : words).filter((word) => (stateOf(word) ?? 'document') !== 'document')
-  if (isFiscal || areCodes) return others.length > 0 ? 'maybe' : undefined
-  // The column has no clear word or code of the tax authority. Suspect it of holding the tax status only if it mentions
-  // a rejection or a transmission, because an ERP may use `pending`, `not sent` and `voided` with its own meanings.
-  return !isCommercial && others.some((word) => /reje|transmit/.test(word)) ? 'maybe' : undefined
+export function isTaxStatus(title: string, values: readonly string[]): boolean {
+  const isFiscal = (value: string) =>
+    (FISCAL.test(plainTitle(value)) || CODE_TITLE.test(title)) && stateOf(value, title) !== undefined
+  // Payments and orders are rejected too, so that word counts only under a title that names the invoice.
+  const isRejection = (value: string) => /nf|nota|ct-?e/.test(title) && stateOf(value, title) === 'rejected'
+  return STATUS_TITLE.test(title) && values.some((value) => isFiscal(value) || isRejection(value))
 }

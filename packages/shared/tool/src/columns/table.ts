@@ -1,22 +1,33 @@
 import { choose, excerpt } from '../documents/choice.ts'
 import { plainTitle } from '../read-table.ts'
-import { type Sentence, SentenceError } from '../sentences.ts'
-import { placesIn, type Sample } from './detect.ts'
-import type { TableOptions } from './options.ts'
+import type { Sentence } from '../sentences.ts'
+import { placesIn, rivalsOfNumber, type Sample } from './detect.ts'
+import { doubtAbout, type RoleState, type Surroundings } from './doubts.ts'
+import { Groups } from './groups.ts'
+import type { KnownCounter, TableOptions } from './options.ts'
+import { askAboutDoubts, askForColumn, doubtRefusal } from './questions.ts'
 import {
+  type ColumnAnswer,
   type ColumnChoices,
   type ColumnDoubt,
+  type EmptyCells,
+  type GroupedRole,
+  HINTS,
+  isQueryTitle,
+  loose,
+  NUMBERINGS,
+  type NumberingRole,
   type Places,
   ROLES,
   type Role,
   type TableColumns,
-  TITLES,
 } from './roles.ts'
-import { type Cells, DocumentRows } from './rows.ts'
+import { type Cells, DocumentRows, optionOf, type Reading } from './rows.ts'
 import type { StatusWords } from './status-words.ts'
 import { flagOf, refusal, say } from './texts.ts'
 
 const EXAMPLES_MAX = 3
+const DOUBT_EXAMPLES_MAX = 5
 
 /**
  * Chooses which columns to read from all files that have the same column titles, and asks a person about unclear
@@ -25,107 +36,116 @@ const EXAMPLES_MAX = 3
 export class Table {
   /** The columns that a person has chosen during this run. */
   answers: ColumnChoices = {}
+  /** The titles of the columns that a person has called irrelevant during this run. */
+  readonly ignored: string[] = []
   /** The converter from the table's rows to documents. `open` sets it. */
   rows!: DocumentRows
-  #places!: Places
+  #reading!: Reading
   readonly #label: string
-  readonly #sample: Omit<Sample, 'cells'>
-  #examples: readonly (readonly string[])[] = []
+  readonly #sample: Sample
   readonly #options: TableOptions
-  /** The titles of the unused columns that a person has said to be irrelevant. */
-  readonly #ignored = new Set<string>()
+  readonly #examples: readonly (readonly string[])[]
+  readonly #isQuery: boolean
+  readonly #wanted: Partial<Record<NumberingRole, string | undefined>>
+  #counters: readonly KnownCounter[] = []
 
-  constructor(label: string, sample: Omit<Sample, 'cells'>, options: TableOptions) {
+  constructor(label: string, sample: Sample, options: TableOptions) {
     this.#label = label
     this.#sample = sample
     this.#options = options
+    this.#examples = sample.cells.map((all) => examplesOf(new Set(all), EXAMPLES_MAX))
+    this.#isQuery = sample.titles.every(isQueryTitle)
+    this.#wanted = Object.fromEntries(NUMBERINGS.map((role) => [role, options[optionOf(role)]]))
   }
 
-  get unused(): string[] {
-    const used = Object.values(this.#places)
-    return this.#sample.titles.filter((title, at) => title !== '' && !used.includes(at))
-  }
-
-  /**
-   * A message about the first problem that the user must resolve before this table may change the cluster's data: a
-   * column whose meaning is unclear, or mixed document types (such as NF-e and NFC-e) in one numbering.
-   */
-  get openDoubt(): Sentence | undefined {
-    const doubt = this.#doubts().find(({ needsAnswer }) => needsAnswer)
-    return doubt === undefined ? this.rows.mixedModels : this.#advice(doubt)
+  get emptyCells(): EmptyCells | undefined {
+    return this.#reading.groups.answer
   }
 
   has(column: keyof Places): boolean {
-    return this.#places[column] !== undefined
+    return this.#reading.places[column] !== undefined
   }
 
   get columns(): TableColumns {
-    const { titles, plain } = this.#sample
+    const { titles, places } = this.#reading
     const roles = ROLES.filter((role) => this.has(role))
-    const titleOf = (role: Role) => titles[this.#places[role]!] ?? ''
+    const titleOf = (role: Role) => titles[places[role]!] ?? ''
     const taken = roles.map((role) => say('taken', { role: say(role), title: excerpt(titleOf(role)) }))
-    const absent = ROLES.filter((role) => role !== 'item' && !this.has(role)).map((role) => say(role))
-    const hasQueryTitles = roles.every(
-      (role) => role in TITLES && TITLES[role as 'number'].test(plain[this.#places[role]!]!),
-    )
     return {
       label: this.#label,
       titles,
       examples: this.#examples,
       taken: Object.fromEntries(roles.map((role) => [role, titleOf(role)])),
+      roles: ROLES.filter((role) => !this.#isUncounted(role)),
       doubts: this.#doubts(),
-      isPlain: titles.length === 1 || (hasQueryTitles && this.unused.length === 0),
-      summary: absent.length === 0 ? say('fullSummary', { taken }) : say('summary', { taken, absent }),
+      isPlain: titles.length === 1 || this.#isQuery,
+      summary: say(this.has('status') ? 'summary' : 'summaryWithoutStatus', { taken }),
     }
   }
 
   /** Chooses which columns to read, by examining the first rows of the table. @throws SentenceError */
   async open(first: readonly Cells[], words: StatusWords): Promise<void> {
-    const cells = this.#sample.titles.map((_, at) => first.map((row) => row.cellAt(at)))
-    this.#examples = cells.map((all) => [...new Set(all)].filter(Boolean).slice(0, EXAMPLES_MAX).map(excerpt))
+    const { titles, plain } = this.#sample
+    const { counters, columns = {}, review } = this.#options
+    const mayHaveCodes = columns.company || columns.branch || plain.some((title) => HINTS.branch.test(title))
+    if (mayHaveCodes || (!this.#isQuery && titles.length > 1)) this.#counters = (await counters?.()) ?? []
+    const codes = new Set(this.#counters.flatMap(({ company, branch }) => [company, branch]))
     for (;;) {
-      this.#places = await placesIn(
-        { ...this.#sample, cells },
+      const places = await placesIn(
+        this.#sample,
         this.#chosen(),
-        this.#options,
+        { ...this.#options, isUncounted: (role) => !this.#isQuery && this.#isUncounted(role) },
         (role, candidates) => this.#pick(role, candidates),
       )
-      this.rows = new DocumentRows(this.#sample, this.#places, this.#options)
+      const groups = new Groups(
+        { titles, places, first, isQuery: this.#isQuery },
+        (role) => this.#mayBeEmpty(role),
+        this.#options,
+      )
+      groups.answer = this.#reading?.groups.answer
+      await groups.askAbout(first)
+      const ignored = [...(this.#options.ignored ?? []), ...this.ignored].map(plainTitle)
+      const watched = [...titles.keys()].filter(
+        (at) =>
+          titles[at] !== '' &&
+          !Object.values(places).includes(at) &&
+          !ignored.includes(plainTitle(titles[at]!)),
+      )
+      this.#reading = { titles, places, watched, codes, groups, words, wanted: this.#wanted, isTrial: true }
+      this.rows = new DocumentRows(this.#reading, this.#options)
       await this.rows.from(first)
-      const changes = (await this.#options.review?.(this.columns)) ?? (await this.#askNext())
-      if (changes === undefined) break
-      // If the person gives a column a new role, such as branch instead of company, the column loses its previous role.
-      const moved = ROLES.filter((role) => {
-        const title = this.#chosen()[role]
-        return role !== 'number' && title && Object.values(changes).includes(title)
-      })
-      this.answers = { ...this.answers, ...Object.fromEntries(moved.map((role) => [role, ''])), ...changes }
+      const answer = (await review?.(this.columns)) ?? (await this.#askNext())
+      if (answer === undefined) break
+      this.#take(answer)
     }
-    this.rows = new DocumentRows(this.#sample, this.#places, this.#options, words)
+    this.rows = new DocumentRows({ ...this.#reading, isTrial: false }, this.#options)
   }
 
   /**
-   * Finishes the table after its last row, and returns its warnings. It first asks the user about unused columns that,
-   * judged by all rows, may hold data such as the series or the status.
+   * Finishes the table after its last row, and returns its warnings. It first asks about the columns that only later
+   * rows have put in doubt.
    *
    * @throws SentenceError
    */
   async close(): Promise<Sentence[]> {
-    const { model, statuses = {} } = this.#options
-    const { counts, watch, mixedModels } = this.rows
-    if (counts.ofModel === 0 && counts.ofOtherModels > 0)
-      throw refusal('noneOfModel', { model: excerpt(model!), title: excerpt(this.columns.taken.model!) })
-    for (let changes = await this.#askDoubt(); changes !== undefined; changes = await this.#askDoubt()) {
-      const role = ROLES.find((one) => changes[one] && changes[one] !== this.columns.taken[one])
-      if (role !== undefined) throw refusal('late', { title: excerpt(changes[role]!), flag: flagOf(role) })
-      this.answers = { ...this.answers, ...changes }
+    const { statuses = {} } = this.#options
+    const { kept, leftOut, watch } = this.rows
+    const unmatched = NUMBERINGS.find((role) => kept === 0 && leftOut[role] > 0)
+    if (unmatched !== undefined) {
+      const [value, title] = [this.#wanted[unmatched]!, this.columns.taken[unmatched]!].map(excerpt)
+      throw refusal('noneOf', { role: say(unmatched), value, title })
     }
+    const answer = await this.#askDoubts()
+    const [late] = Object.entries(answer?.columns ?? {})
+    if (late !== undefined) throw refusal('late', { title: excerpt(late[1]!), flag: flagOf(late[0]) })
+    if (answer !== undefined) this.#take(answer)
     const file = this.#label
-    const warnings = this.#doubts().map((doubt) => this.#advice(doubt))
-    if (mixedModels !== undefined) warnings.push(mixedModels)
-    if (watch.hasItems && this.#isOpen('item') && this.unused.length > 0) warnings.push(say('repeats'))
-    if (model !== undefined && !this.has('model'))
-      warnings.push(say('noColumn', { flag: '--model', file, role: say('model') }))
+    const warnings: Sentence[] = []
+    if (watch.hasItems && this.#stateOf('item') === 'open' && watch.columns.length > 0)
+      warnings.push(say('repeats'))
+    for (const role of ['model', 'issuer'] as const)
+      if (this.#wanted[role] !== undefined && !this.has(role))
+        warnings.push(say('noColumn', { flag: `--${optionOf(role)}`, file, role: say(role) }))
     if (Object.keys(statuses).length > 0 && !this.has('status'))
       warnings.push(say('noColumn', { flag: '--status', file, role: say('status') }))
     const number = this.#options.columns?.number ?? this.#options.column
@@ -133,6 +153,16 @@ export class Table {
     if (number !== undefined && second === undefined && plainTitle(number) !== plainTitle(only!))
       warnings.push(say('oneColumn', { flag: flagOf('number'), file }))
     return warnings
+  }
+
+  #take({ columns = {}, ignored = [] }: ColumnAnswer): void {
+    // If the person gives a column a new role, such as branch instead of company, the column loses its previous role.
+    const moved = ROLES.filter((role) => {
+      const title = this.#chosen()[role]
+      return role !== 'number' && title && Object.values(columns).includes(title)
+    })
+    this.answers = { ...this.answers, ...Object.fromEntries(moved.map((role) => [role, ''])), ...columns }
+    this.ignored.push(...ignored)
   }
 
   /**
@@ -144,67 +174,91 @@ export class Table {
     return { ...this.#options.columns, number: undefined, ...this.answers }
   }
 
-  #isOpen(role: Role): boolean {
-    const { columns, column } = this.#options
-    if (role === 'number') return (this.answers.number ?? columns?.number ?? column) === undefined
-    return !this.has(role) && this.#chosen()[role] === undefined
+  #stateOf(role: Role): RoleState {
+    return this.has(role) ? 'read' : this.#chosen()[role] === '' ? 'none' : 'open'
+  }
+
+  get #ownCounters(): readonly KnownCounter[] {
+    return this.#counters.filter(({ name }) => name === this.#options.name)
+  }
+
+  /** Returns true for the company or the branch if the sequence has counters, and none of them has one. */
+  #isUncounted(role: Role): boolean {
+    const own = role === 'company' || role === 'branch' ? this.#ownCounters.map((one) => one[role]) : []
+    return own.length > 0 && own.every((code) => code === '')
+  }
+
+  #mayBeEmpty(role: GroupedRole): boolean {
+    if (role === 'company' || role === 'branch') return this.#ownCounters.some((one) => one[role] === '')
+    return role === 'series' && this.#isQuery
   }
 
   #doubts(): ColumnDoubt[] {
-    return this.rows.watch
-      .suspicions((role) => this.#isOpen(role))
-      .map(({ role, at, values, needsAnswer }) => {
-        const title = this.#sample.titles[at]!
-        const text = say('mayBe', { title: excerpt(title), role: say(role), values: values.map(excerpt) })
-        return { role, title, needsAnswer, text }
-      })
-      .filter(({ title }) => !this.#ignored.has(title))
+    const { titles, plain } = this.#sample
+    const { company, branch, columns, column } = this.#options
+    const { watch } = this.rows
+    const asked = [company, branch].flatMap((code) => (code === undefined ? [] : loose(code)))
+    const table: Surroundings = {
+      rows: watch.rows,
+      stateOf: (role) => this.#stateOf(role),
+      isOneNumbering: watch.columns.some((one) => one.hasKeys && !one.isMixed),
+      isOtherCode: (value) =>
+        branch !== undefined && !asked.includes(loose(value)) && this.#reading.codes.has(value),
+    }
+    const isNumberChosen = (this.answers.number ?? columns?.number ?? column) !== undefined
+    const rivals = isNumberChosen ? [] : rivalsOfNumber(this.#sample)
+    const doubts = watch.columns.flatMap((one): ColumnDoubt[] => {
+      const found = rivals.includes(one.at) ? 'number' : doubtAbout(plain[one.at]!, one, table)
+      if (found === undefined || this.ignored.includes(titles[one.at]!)) return []
+      // A sequence that does not count by branch can still take the rows of one establishment, as its issuer.
+      const role = found === 'branch' && this.#isUncounted(found) ? 'issuer' : found
+      const values = examplesOf(new Set([one.contradiction ?? '', ...one.values]), DOUBT_EXAMPLES_MAX)
+      return [{ title: titles[one.at]!, values, role: role === 'unknown' ? undefined : role }]
+    })
+    return doubts.toSorted((a, b) => Number(a.role === undefined) - Number(b.role === undefined))
   }
 
-  #advice({ role, title, text }: ColumnDoubt): Sentence {
-    const other = role === 'number' ? excerpt(this.#sample.titles[this.#places.number]!) : 'none'
-    return say('sayIt', { text, flag: flagOf(role), title: excerpt(title), other })
-  }
-
-  /**
-   * Asks a person which of several columns has a role, such as the series. Returns its position, or undefined without
-   * an answer.
-   */
+  /** Asks a person which of several columns has a role. Returns its position, or undefined without an answer. */
   async #pick(role: Role, candidates: readonly number[]): Promise<number | undefined> {
     const { titles } = this.#sample
-    const offered = candidates.map((at) =>
-      say('offered', { title: excerpt(titles[at]!), values: this.#examples[at] }),
-    )
-    const at = candidates[(await this.#options.ask?.(say('which', { role: say(role) }), offered)) ?? -1]
+    const offered = candidates.map((at) => ({ title: titles[at]!, values: this.#examples[at]! }))
+    const at = candidates[(await askForColumn(this.#options.ask, role, offered)) ?? -1]
     if (at !== undefined) this.answers = { ...this.answers, [role]: titles[at] }
     return at
   }
 
-  /**
-   * Asks a person the next open question about the columns, and returns the chosen columns. Returns undefined if no
-   * question is left.
-   */
-  async #askNext(): Promise<ColumnChoices | undefined> {
-    const { ask, series } = this.#options
-    if (series === undefined || !this.#isOpen('series') || this.unused.length === 0) return this.#askDoubt()
-    const question = { text: say('which', { role: say('series') }), flags: flagOf('series') }
-    return { series: await choose(ask, question, this.unused, excerpt) }
+  /** Asks a person the next open question about the table. Returns undefined if no question is left. */
+  async #askNext(): Promise<ColumnAnswer | undefined> {
+    const { ask, series, name, onChoice } = this.#options
+    const unused = this.#reading.watched.map((at) => this.#sample.titles[at]!)
+    if (series !== undefined && this.#stateOf('series') === 'open' && unused.length > 0) {
+      const question = { text: say('which', { role: say('series') }), flags: flagOf('series') }
+      return { columns: { series: await choose(ask, question, unused, excerpt) } }
+    }
+    const [role, found] = this.rows.mixtures.entries().next().value ?? []
+    if (role === undefined) return this.#askDoubts()
+    // The choice would apply to all rows, so it is offered only if the files are compared with one sequence.
+    if (name === undefined) return undefined
+    const values = [...found!.values()].sort(new Intl.Collator('en', { numeric: true }).compare)
+    const title = excerpt(this.columns.taken[role]!)
+    const offered = [...values.map((value) => excerpt(value) || say('none')), say('shared')]
+    const at = await ask?.(say('whichValue', { title, role: say(role), name: excerpt(name) }), offered)
+    if (at === values.length) return { columns: { [role]: '' }, ignored: [this.columns.taken[role]!] }
+    if (values[at ?? -1] === undefined) return undefined
+    this.#wanted[role] = values[at!]
+    onChoice?.({ [optionOf(role)]: values[at!] })
+    return {}
   }
 
-  async #askDoubt(): Promise<ColumnChoices | undefined> {
-    const doubts = this.#options.isChanging ? this.#doubts().filter(({ needsAnswer }) => needsAnswer) : []
-    const [doubt] = doubts
-    if (doubt === undefined) return undefined
-    const { role, text } = doubt
-    const title = excerpt(doubt.title)
-    const answer = await this.#options.ask?.(text, [
-      say('use', { title, role: say(role) }),
-      say('ignore', { title }),
-    ])
-    if (answer === 0) return { [role]: doubt.title }
-    if (answer !== 1) throw new SentenceError(this.#advice(doubt))
-    this.#ignored.add(doubt.title)
-    if (doubts.some((other) => other !== doubt && other.role === role)) return {}
-    return { [role]: this.columns.taken[role] ?? '' }
+  /** @throws SentenceError if a column is in doubt, and nobody says what it holds */
+  async #askDoubts(): Promise<ColumnAnswer | undefined> {
+    const { doubts, roles } = this.columns
+    if (doubts.length === 0) return undefined
+    const answer = await askAboutDoubts(this.#options.ask, doubts, roles)
+    if (answer === undefined) throw doubtRefusal(doubts)
+    return answer
   }
 }
+
+const examplesOf = (values: ReadonlySet<string>, max: number): string[] =>
+  values.values().filter(Boolean).take(max).map(excerpt).toArray()

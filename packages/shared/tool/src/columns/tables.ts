@@ -64,9 +64,10 @@ export class Tables {
 
   /** Finishes all tables after the last file, and returns their warnings. @throws SentenceError */
   async close(): Promise<Sentence[]> {
+    this.words.close()
     const warnings: Sentence[] = []
     for (const table of this.all) warnings.push(...(await table.close()))
-    return [...warnings, ...this.words.warnings]
+    return warnings
   }
 
   #output(): Output {
@@ -103,17 +104,23 @@ export class Tables {
   async #open(label: string, output: Output, first: readonly QueryRow<'number'>[]) {
     const layout = new CellLayout(output, first)
     const { line, titles, plain, mainAt } = output.header
-    const sample = {
-      line,
-      titles: [...titles, ...layout.labels],
-      plain: [...plain, ...layout.labels.map(titleOf)],
-      numberAt: mainAt,
+    const all = [...titles, ...layout.labels]
+    const key = JSON.stringify([all, mainAt])
+    let table = this.#byTitles.get(key)
+    if (table === undefined) {
+      const rows = layout.cellsOf(first)
+      const cells = all.map((_, at) => rows.map((row) => row.cellAt(at)))
+      const sample = {
+        line,
+        titles: all,
+        plain: [...plain, ...layout.labels.map(titleOf)],
+        numberAt: mainAt,
+        cells,
+      }
+      table = new Table(label, sample, this.#options)
+      await table.open(rows, this.words)
+      this.#byTitles.set(key, table)
     }
-    const key = JSON.stringify([sample.titles, mainAt])
-    const known = this.#byTitles.get(key)
-    const table = known ?? new Table(label, sample, this.#options)
-    if (known === undefined) await table.open(layout.cellsOf(first), this.words)
-    this.#byTitles.set(key, table)
     return { table, layout }
   }
 }

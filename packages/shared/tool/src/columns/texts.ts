@@ -9,17 +9,41 @@ const sentences = catalog(
     branch: 'branch',
     status: 'status',
     item: 'item',
+    issuer: 'issuer',
+    summary: 'Columns: {taken}.',
+    summaryWithoutStatus:
+      'Columns: {taken}. Without a column for the status, every row counts as a document.',
+    mayBe: '{column}, which may be the {role}',
+    doubtQuestion:
+      'These columns are not read. Does one of them hold the status at the tax authority, the series, the model, the issuer or the branch?',
+    noneMatters: 'None of them does',
+    roleQuestion: 'What does the column "{title}" hold?',
+    option: '{flag} {title:arg}',
+    doubtAdvice:
+      'these columns are not read, but one may hold the status at the tax authority, the series, the model, the issuer or the branch: {columns:clauses}. Name such a column, as in {use}. For columns that hold none of these, say {ignore:words}',
+    uncounted:
+      'no counter of this sequence has a {role}, so {flag} cannot apply. To compare the rows of one {role}, say --issuer-column {title:arg}, and give its value with --cnpj',
+    mixed:
+      "line {line}: one counter has the {role} '{first}' and '{second}' in the column \"{title}\": choose one with {flag}. If they share one numbering, say {none}",
+    whichValue:
+      'The column "{title}" has more than one {role}. Which one does the sequence {name} number? The other rows are left out.',
+    shared: 'All of them: they share one numbering',
+    noneOf: 'no row has the {role} {value} in the column "{title}"',
+    emptyCell: 'line {line} has an empty cell in the column "{title}"',
+    emptyAdvice:
+      '{text}. If such a row has the {role} of the row above it, say --empty-cells above. If it has no {role}, say --empty-cells empty',
+    above: 'Such a row has the {role} of the row above it',
+    empty: 'Such a row has no {role}',
+    word: 'line {line} has the unknown status \'{word}\' in the column "{title}"',
+    noWord: 'line {line} has no status in the column "{title}"',
+    wordQuestion: 'What does it mean that {text}?',
+    wordOption: '--status {word:arg}=STATE',
+    wordAdvice:
+      '{words:clauses}. Say what that means, with {options:words}. STATE is document (authorized, canceled or denied), voided, rejected or unanswered. If the column is not about the tax authority, say --status-column none',
     taken: '{role} "{title}"',
-    summary: 'Columns: {taken}. No column for: {absent}.',
-    fullSummary: 'Columns: {taken}.',
-    mayBe: 'The column "{title}" is not used, but it may be the {role}: it has {values}.',
-    sayIt: '{text} Say {flag} {title:arg} or {flag} {other:arg}.',
-    use: 'Use "{title}" as the {role}',
-    ignore: 'Do not use "{title}"',
     late: 'the first rows were read without the column "{title}": repeat the run with {flag} {title:arg}',
     repeats:
       'Many rows repeat the number of the row above. If the table has one row for each item, name the column of the item with --item-column.',
-    change: 'Press Enter to go on, or choose what to read from another column:',
     offered: '{title} ({values})',
     none: 'none',
     which: 'Which column has the {role}?',
@@ -29,21 +53,12 @@ const sentences = catalog(
     twoRoles: 'the column "{title}" cannot be both the {first} and the {second}',
     lateHeading:
       'line {line}: this row is under a heading "{title}", but the first rows are under none: give each group as a file of its own',
-    models:
-      "line {line}: one counter has documents of the models '{first}' and '{second}': choose one with --model. If they share one numbering, say --model-column none",
-    noneOfModel: 'no row has the model {model} in the column "{title}"',
-    word: 'The status \'{word}\' in line {line} of the column "{title}" is unknown.',
-    wordQuestion: '{text} What does it mean?',
-    wordAdvice:
-      '{text} Say what it means, as in --status {example:arg} (or rejected, or voided), or say --status-column none. Say document only for authorized, canceled or denied invoices.',
-    wordsCount: 'Rows with an unknown status count as documents.',
     tooManyWords:
       'the column "{title}" has more than {max} unknown statuses: name another with --status-column, or say --status-column none',
     document: 'The invoice is authorized, canceled or denied',
     voided: 'The number is voided (inutilizada)',
     rejected: 'The invoice was rejected',
     unanswered: 'The invoice was not sent, or has no answer yet',
-    onlyInvoices: '{flag} has no effect: it applies only to XML files of invoices.',
     onlyTables: '{flag} has no effect: it applies only to tables.',
     onlyWorkbooks: '{flag} has no effect: it applies only to workbooks.',
     noColumn: '{flag} has no effect: no column of {file} is read as the {role}.',
@@ -57,17 +72,40 @@ const sentences = catalog(
     branch: 'filial',
     status: 'situação',
     item: 'item',
+    issuer: 'emitente',
+    summary: 'Colunas: {taken}.',
+    summaryWithoutStatus: 'Colunas: {taken}. Sem coluna de situação, toda linha conta como documento.',
+    mayBe: '{column}, que pode indicar {role}',
+    doubtQuestion:
+      'Estas colunas não são lidas. Alguma delas indica a situação na SEFAZ, a série, o modelo, o emitente ou a filial?',
+    noneMatters: 'Nenhuma delas',
+    roleQuestion: 'O que a coluna "{title}" indica?',
+    option: '{flag} {title:arg}',
+    doubtAdvice:
+      'estas colunas não são lidas, mas alguma pode indicar a situação na SEFAZ, a série, o modelo, o emitente ou a filial: {columns:clauses}. Informe tal coluna, como em {use}. Para as colunas que não indicam nada disso, informe {ignore:words}',
+    uncounted:
+      'nenhum contador desta sequência tem {role}, então {flag} não se aplica. Para comparar as linhas de uma só {role}, informe --issuer-column {title:arg} e dê o valor dela com --cnpj',
+    mixed:
+      "linha {line}: um contador tem {role} '{first}' e '{second}' na coluna \"{title}\": escolha com {flag}. Se a numeração é uma só, informe {none}",
+    whichValue:
+      'A coluna "{title}" ({role}) tem mais de um valor. Qual deles a sequência {name} numera? As outras linhas ficam de fora.',
+    shared: 'Todos: a numeração é uma só',
+    noneOf: 'nenhuma linha tem {role} {value} na coluna "{title}"',
+    emptyCell: 'a linha {line} tem uma célula vazia na coluna "{title}"',
+    emptyAdvice:
+      '{text}. Se tal linha tem {role} igual à linha de cima, informe --empty-cells above. Se ela não tem {role}, informe --empty-cells empty',
+    above: 'Tal linha tem {role} igual à linha de cima',
+    empty: 'Tal linha não tem {role}',
+    word: 'a linha {line} tem a situação desconhecida \'{word}\' na coluna "{title}"',
+    noWord: 'a linha {line} não tem situação na coluna "{title}"',
+    wordQuestion: 'O que significa isto: {text}?',
+    wordOption: '--status {word:arg}=ESTADO',
+    wordAdvice:
+      '{words:clauses}. Informe o significado, com {options:words}. ESTADO é document (autorizada, cancelada ou denegada), voided (inutilizada), rejected (rejeitada) ou unanswered (sem resposta). Se a coluna não trata da SEFAZ, informe --status-column none',
     taken: '{role} "{title}"',
-    summary: 'Colunas: {taken}. Sem coluna para: {absent}.',
-    fullSummary: 'Colunas: {taken}.',
-    mayBe: 'A coluna "{title}" não é usada, mas pode indicar {role}: ela tem {values}.',
-    sayIt: '{text} Informe {flag} {title:arg} ou {flag} {other:arg}.',
-    use: 'Usar "{title}" como {role}',
-    ignore: 'Não usar "{title}"',
     late: 'as primeiras linhas foram lidas sem a coluna "{title}": repita a execução com {flag} {title:arg}',
     repeats:
       'Muitas linhas repetem o número da linha de cima. Se a tabela tem uma linha por item, informe a coluna do item com --item-column.',
-    change: 'Tecle Enter para continuar, ou escolha o que ler de outra coluna:',
     offered: '{title} ({values})',
     none: 'nenhuma',
     which: 'Qual coluna indica {role}?',
@@ -77,21 +115,12 @@ const sentences = catalog(
     twoRoles: 'a coluna "{title}" não pode indicar {first} e {second} ao mesmo tempo',
     lateHeading:
       'linha {line}: esta linha está sob um cabeçalho "{title}", mas as primeiras não: informe cada grupo em um arquivo próprio',
-    models:
-      "linha {line}: um contador tem documentos dos modelos '{first}' e '{second}': escolha um com --model. Se eles têm uma só numeração, informe --model-column none",
-    noneOfModel: 'nenhuma linha tem o modelo {model} na coluna "{title}"',
-    word: 'A situação \'{word}\' na linha {line} da coluna "{title}" é desconhecida.',
-    wordQuestion: '{text} O que ela significa?',
-    wordAdvice:
-      '{text} Informe o significado, como em --status {example:arg} (ou rejected, ou voided), ou informe --status-column none. Use document só para notas autorizadas, canceladas ou denegadas.',
-    wordsCount: 'As linhas com situação desconhecida contam como documentos.',
     tooManyWords:
       'a coluna "{title}" tem mais de {max} situações desconhecidas: indique outra com --status-column, ou informe --status-column none',
     document: 'A nota foi autorizada, cancelada ou denegada',
     voided: 'O número foi inutilizado',
     rejected: 'A nota foi rejeitada',
     unanswered: 'A nota não foi enviada, ou ainda não tem resposta',
-    onlyInvoices: '{flag} não tem efeito: vale só para arquivos XML de notas.',
     onlyTables: '{flag} não tem efeito: vale só para tabelas.',
     onlyWorkbooks: '{flag} não tem efeito: vale só para planilhas com abas.',
     noColumn: '{flag} não tem efeito: nenhuma coluna de {file} é lida como {role}.',

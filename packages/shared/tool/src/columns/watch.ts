@@ -1,74 +1,99 @@
-import { RepeatFinder } from './repeat-finder.ts'
-import { HINTS, modelOf, type Places, REPORT_NUMBER, type Role, TITLES } from './roles.ts'
-import { judgeStatus } from './status.ts'
+import { accessKeyPart, loose } from './roles.ts'
+import { UNUSED_NUMBER } from './status.ts'
 
-/**
- * Limit on the distinct values that are tracked for an unused column. A column with more values is not taken for a
- * series, model or status.
- */
+/** Limit on the distinct values that are tracked for a column that is not read. */
 const VALUES_MAX = 100
-/**
- * Limit on the ranges of document numbers that are tracked for one unused column. Beyond it, only the column's values
- * are collected.
- */
+/** Limit on the ranges of document numbers that are tracked for one column. */
 const RANGES_MAX = 20_000
-const SERIES_FORM = /^[\p{L}\d]{0,3}$/u
-/** Two ranges of document numbers that are further apart than this distance probably belong to different series. */
+/** Two ranges of document numbers that are further apart than this distance probably belong to different numberings. */
 const JUMP_MIN = 10
-/** The minimum count of repeated document numbers that suggests two series. A single repeat may be a real duplicate. */
+/** The minimum count of repeated document numbers that suggests two numberings. A single repeat may be a real duplicate. */
 const REPEATS_MIN = 2
-const EXAMPLES_MAX = 5
 
-/**
- * The lowest and highest document number of a group of rows, and the count of those rows. A group is the rows of one
- * counter (sequence, company and branch) that have the same value in a column that is not read.
- */
+/** The lowest and highest document number of a group of rows, and the count of those rows. */
 interface Range {
   min: number
   max: number
   count: number
 }
 
-interface Watched {
-  readonly at: number
-  readonly values: Set<string>
-  /** The ranges of document numbers, indexed by counter and then by the value in this column. */
-  readonly counters: Map<string, Map<string, Range>>
-  ranges: number
+/** The ranges of document numbers, indexed by counter (sequence, company and branch) and then by the value of a cell. */
+class Ranges {
+  readonly counters = new Map<string, Map<string, Range>>()
+  size = 0
+
+  /** @param number NaN for a row without a number */
+  add(counter: string, value: string, number: number): void {
+    let range = this.counters.get(counter)?.get(value)
+    if (range === undefined) {
+      if (++this.size > RANGES_MAX) return
+      range = { min: Number.POSITIVE_INFINITY, max: 0, count: 0 }
+      this.counters.getOrInsert(counter, new Map()).set(value, range)
+    }
+    if (Number.isNaN(number)) return
+    range.min = Math.min(range.min, number)
+    range.max = Math.max(range.max, number)
+    range.count += 1
+  }
 }
 
-export interface Suspicion {
-  readonly role: Role
+/** Collects, in bounded memory, what a column that is not read contains, and how its values divide the document numbers. */
+export class WatchedColumn {
   readonly at: number
-  readonly values: readonly string[]
-  readonly needsAnswer: boolean
+  /** The first distinct values. An invoice's access key is reduced to its issuer, model and series. */
+  readonly values = new Set<string>()
+  /** The first cell that speaks of a rejection or a voiding in a row that would count as a document. */
+  contradiction: string | undefined
+  hasKeys = false
+  readonly #ranges = new Ranges()
+  readonly #all: Ranges
+
+  /** @param all the ranges of all rows, whatever their cells are */
+  constructor(at: number, all: Ranges) {
+    this.at = at
+    this.#all = all
+  }
+
+  add(counter: string, cell: string, number: number, isDocument: boolean): void {
+    if (isDocument && this.contradiction === undefined && UNUSED_NUMBER.test(cell)) this.contradiction = cell
+    if (this.values.size > VALUES_MAX) return
+    const numbering = accessKeyPart(cell, 'numbering')
+    this.hasKeys ||= numbering !== undefined
+    // A voided number has no access key, so its empty cell is no sign of another numbering.
+    if (cell === '' && !isDocument && (this.hasKeys || this.values.size === 0)) return
+    this.values.add(numbering ?? cell)
+    this.#ranges.add(counter, numbering ?? cell, number)
+  }
+
+  /** True if the rows of one counter have different values, so that the column may tell some of them from the others. */
+  get isMixed(): boolean {
+    if (this.values.size > VALUES_MAX || this.#ranges.size > RANGES_MAX) return this.values.size > 1
+    return this.#ranges.counters.values().some((ranges) => new Set(ranges.keys().map(loose)).size > 1)
+  }
+
+  /** True if the document numbers themselves suggest that the column separates two numberings. */
+  get splitsNumbers(): boolean {
+    if (this.values.size <= VALUES_MAX)
+      return this.#ranges.counters.values().some((ranges) => areNumberings([...ranges.values()]))
+    return this.#all.counters.values().some((ranges) => {
+      const all = ranges.get('')!
+      return surplusOf(all) >= Math.max(REPEATS_MIN, all.count / 10)
+    })
+  }
 }
 
-/** Watches the unused columns of a table in bounded memory, and finds those that would change the result if they were read. */
+/** Watches the columns of a table that are not read. */
 export class ColumnWatch {
-  readonly #plain: readonly string[]
-  readonly #places: Places
-  #watched: Watched[]
-  /**
-   * The unused columns whose titles suggest a document number too, each with its first values that differ from the
-   * number that was read.
-   */
-  readonly #rivals: { readonly at: number; readonly values: string[] }[]
-  readonly #repeatFinder = new RepeatFinder()
-  #rows = 0
+  readonly columns: readonly WatchedColumn[]
+  rows = 0
+  readonly #all = new Ranges()
   #repeats = 0
   #lastCounter = ''
   #lastNumber = ''
 
-  /** @param plain the titles in lower case and without accents */
-  constructor(plain: readonly string[], places: Places) {
-    this.#plain = plain
-    this.#places = places
-    const unused = [...plain.keys()].filter((at) => plain[at] !== '' && !Object.values(places).includes(at))
-    this.#watched = unused.map((at) => ({ at, values: new Set(), counters: new Map(), ranges: 0 }))
-    this.#rivals = unused
-      .filter((at) => REPORT_NUMBER.test(plain[at]!) || TITLES.number.test(plain[at]!))
-      .map((at) => ({ at, values: [] }))
+  /** @param unused the positions of the columns */
+  constructor(unused: readonly number[]) {
+    this.columns = unused.map((at) => new WatchedColumn(at, this.#all))
   }
 
   /**
@@ -76,102 +101,41 @@ export class ColumnWatch {
    * row above.
    */
   get hasItems(): boolean {
-    return this.#repeats >= REPEATS_MIN && this.#repeats * 10 >= this.#rows
+    return this.#repeats >= REPEATS_MIN && this.#repeats * 10 >= this.rows
   }
 
-  add(counter: string, number: string, cellAt: (at: number) => string): void {
-    this.#rows += 1
-    if (number === this.#lastNumber && counter === this.#lastCounter) this.#repeats += 1
-    this.#lastNumber = number
-    this.#lastCounter = counter
-    if (this.#watched.length + this.#rivals.length === 0) return
-    const value = digitsOf(number)
-    for (const { at, values } of this.#rivals) {
-      const cell = values.length < EXAMPLES_MAX ? cellAt(at) : ''
-      if (/^\D{0,10}[\d.]{1,12}$/.test(cell) && digitsOf(cell) !== value) values.push(cell)
+  /** A row without a number is watched too, because it may head a group of rows, such as the voided ones. */
+  add(counter: string, number: string, isDocument: boolean, cells: { cellAt(at: number): string }): void {
+    if (number !== '') {
+      this.rows += 1
+      if (number === this.#lastNumber && counter === this.#lastCounter) this.#repeats += 1
+      this.#lastNumber = number
+      this.#lastCounter = counter
     }
-    if (this.#watched.length > 0) this.#repeatFinder.add(counter, value)
-    for (const column of this.#watched) {
-      addToRange(column, counter, cellAt(column.at), value)
-      if (column.values.size > VALUES_MAX) this.#watched = this.#watched.filter((one) => one !== column)
+    if (this.columns.length === 0) return
+    const value = number === '' ? Number.NaN : digitsOf(number)
+    this.#all.add(counter, '', value)
+    for (const column of this.columns) {
+      const cell = cells.cellAt(column.at)
+      if (number !== '' || cell !== '') column.add(counter, cell, value, isDocument)
     }
-  }
-
-  /**
-   * Returns the columns of a table that are not read, but look as if they held a field of the invoices, such as their
-   * number, series or status.
-   *
-   * @param isOpen returns true for a field whose column is not decided yet. Other fields are not considered.
-   */
-  suspicions(isOpen: (role: Role) => boolean): Suspicion[] {
-    // If the document numbers are read from a column with a vague title such as `numero`, and another column's title
-    // names an invoice, the user must choose between them. The title `number` does not count as vague, because the
-    // manual recommends it for queries, and a second column titled `document` may just hold a customer's tax id.
-    const isNumberVague = /^(?:numero|num|nro?\.?|n[º°])$/.test(this.#plain[this.#places.number] ?? '')
-    const found: Suspicion[] = this.#rivals
-      .filter(({ values }) => values.length > 0 && isOpen('number'))
-      .map(({ at, values }) => {
-        const needsAnswer = isNumberVague && /nota|n\.?f|ct-?e|invoice|fiscal/.test(this.#plain[at]!)
-        return { role: 'number', at, values, needsAnswer }
-      })
-    for (const column of this.#watched) {
-      const role = this.#rolesOf(column).find(isOpen)
-      const values = [...column.values].filter(Boolean).slice(0, EXAMPLES_MAX)
-      if (role !== undefined) found.push({ role, at: column.at, values, needsAnswer: true })
-    }
-    return found
-  }
-
-  #rolesOf({ at, values, counters }: Watched): Role[] {
-    const title = this.#plain[at]!
-    const all = [...values]
-    if (judgeStatus(title, all) !== undefined) return ['status']
-    const mixed = [...counters]
-      .filter(([, ranges]) => ranges.size > 1)
-      .filter(
-        ([counter, ranges]) => this.#repeatFinder.mayRepeat(counter) || !takeTurns([...ranges.values()]),
-      )
-      .map(([, ranges]) => ranges)
-    const differ = (codeOf: (value: string) => string | undefined) =>
-      mixed.some((ranges) => new Set([...ranges.keys()].map(codeOf)).size > 1)
-    const areModels = HINTS.model.test(title) ? all.some(modelOf) : all.every(modelOf)
-    if (areModels) return differ(modelOf) ? ['model'] : []
-    if (HINTS.series.test(title) && all.every((value) => value.length < 6))
-      return differ((value) => value.replace(/^0+(?=.)/, '')) ? ['series'] : []
-    if (!all.every((value) => SERIES_FORM.test(value))) return []
-    if (!mixed.some((ranges) => areNumberings([...ranges.values()]))) return []
-    return HINTS.item.test(title) ? ['item'] : ['series']
   }
 }
 
-const digitsOf = (number: string): number => Number(number.replace(/\D/g, ''))
+export const digitsOf = (number: string): number => Number(number.replace(/\D/g, ''))
 
-function addToRange(column: Watched, counter: string, cell: string, value: number): void {
-  const range = column.counters.get(counter)?.get(cell)
-  if (range !== undefined) {
-    range.min = Math.min(range.min, value)
-    range.max = Math.max(range.max, value)
-    range.count += 1
-    return
-  }
-  column.values.add(cell)
-  if (column.ranges < RANGES_MAX) {
-    column.ranges += 1
-    const ranges = column.counters.get(counter) ?? new Map<string, Range>()
-    column.counters.set(counter, ranges.set(cell, { min: value, max: value, count: 1 }))
-  }
-}
+/** Returns how many more rows a range has than numbers. */
+const surplusOf = ({ min, max, count }: Range): number => count - (max - min + 1)
 
 /**
- * Returns true if a column seems to hold the invoice series. `ranges` has the range of document numbers for each value
- * in the column. Separate series show as ranges that lie far apart, or that contain the same numbers.
+ * Returns true if groups of rows seem to be numbered separately: their ranges of document numbers lie far apart, or
+ * contain the same numbers.
  */
-function areNumberings(ranges: readonly Range[]): boolean {
-  const surplusOf = ({ min, max, count }: Range) => count - (max - min + 1)
+function areNumberings(groups: readonly Range[]): boolean {
+  const ranges = groups.filter(({ count }) => count > 0)
   const rows = ranges.reduce((sum, { count }) => sum + count, 0)
-  // If most rows have their own value in the column (as with amounts), the groups of rows are so small that gaps
-  // between their document numbers are no sign of separate series.
-  if (ranges.length * 2 > rows) return false
+  // If most rows have their own value, the groups are so small that a distance between them says nothing.
+  if (ranges.length < 2 || ranges.length * 2 > rows) return false
   const [first, ...others] = ranges.toSorted((a, b) => a.min - b.min)
   const joined = { ...first! }
   let innerRepeats = Math.max(0, surplusOf(joined))
@@ -183,21 +147,4 @@ function areNumberings(ranges: readonly Range[]): boolean {
     if (surplusOf(joined) - innerRepeats >= REPEATS_MIN) return true
   }
   return false
-}
-
-/**
- * Returns true if groups of rows fill the gaps in each other's document numbers, such as 1, 3, 5 and 2, 4, 6. Such
- * groups share one counter, and are not numbered separately. `ranges` has one entry for each group. The caller must
- * check that no number is repeated.
- */
-function takeTurns(ranges: readonly Range[]): boolean {
-  const holesOf = ({ min, max, count }: Range) => max - min + 1 - count
-  const [first, ...others] = ranges.toSorted((a, b) => a.min - b.min)
-  const joined = { ...first! }
-  for (const { min, max, count } of others) {
-    if (min > joined.max) return false
-    joined.max = Math.max(joined.max, max)
-    joined.count += count
-  }
-  return ranges.every((range) => holesOf(range) > holesOf(joined))
 }

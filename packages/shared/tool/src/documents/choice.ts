@@ -23,11 +23,6 @@ export type Ask = (question: Sentence, options: readonly (Sentence | string)[]) 
 export interface Choosing extends DocumentChoices {
   readonly ask?: Ask | undefined
   /**
-   * True if no user is present to answer questions. Ambiguous files are then read in the most likely way, so the caller
-   * must check `DocumentList.guesses` before it uses the result to change the cluster's data.
-   */
-  readonly isUnattended?: boolean | undefined
-  /**
    * Is called when the user has answered a question, such as which sheet to read. It gets the answer as options, such
    * as `{ sheet: 'March' }`, with which a later run can skip that question.
    */
@@ -51,7 +46,7 @@ export async function choose<Option>(
  * Returns the error message for a question that the user has not answered. The message lists the possible answers, and
  * the command-line flags that give an answer in advance.
  */
-export function unanswered<Option>(
+function unanswered<Option>(
   about: Topic,
   options: readonly Option[],
   describe: (option: Option) => Sentence | string,

@@ -7,7 +7,7 @@ import {
   type InvoiceCounter,
   NAMED_MAX,
 } from './assignment.ts'
-import { type Choosing, choose, unanswered } from './choice.ts'
+import { type Choosing, choose } from './choice.ts'
 import { companyOf, InvoiceOwners } from './invoice-owners.ts'
 import { copyOf, InvoiceSeries, type StatedNumber } from './invoice-series.ts'
 import type { InvoiceRecord, VoidingRecord } from './invoice-xml.ts'
@@ -48,11 +48,6 @@ type Selecting = Choosing & {
 
 /** The numbers of all invoice files, by issuer, model and series. */
 export class InvoiceIndex {
-  /**
-   * A message that asks which invoice series to compare. It is set if the files have several issuers, and `select`
-   * chose the most likely one because it could not ask the user.
-   */
-  issuerDoubt: Sentence | undefined
   readonly #series = new Map<string, InvoiceSeries>()
   readonly #owners = new InvoiceOwners()
   /**
@@ -145,7 +140,7 @@ export class InvoiceIndex {
 
   async #choose(
     all: readonly Tally[],
-    { cnpj, model, series, ask, isUnattended, onChoice, assignment }: Selecting,
+    { cnpj, model, series, ask, onChoice, assignment }: Selecting,
   ): Promise<Tally[]> {
     const named = cnpj
       ?.replace(/[-./\s]/g, '')
@@ -175,30 +170,11 @@ export class InvoiceIndex {
     const withInvoices = fitting.filter(({ invoices }) => invoices > 0)
     const likely = withInvoices.length > 0 ? withInvoices : fitting
     if (likely.length === 1 && isOwn(likely[0]!)) return likely
-    const guessed = isUnattended && named === undefined ? shipperOf(likely, owners[0]) : undefined
-    if (guessed !== undefined) {
-      this.issuerDoubt = unanswered('series', offered, describe)
-      return [guessed]
-    }
     const chosen = await choose(ask, 'series', offered, describe)
     const { files } = chosen
     onChoice?.({ cnpj: files.issuer, model: String(files.model), series: String(files.series) })
     return [chosen]
   }
-}
-
-/**
- * Returns the invoice series of `company`, if it has only one, and all other series are freight documents (CT-e) of
- * transport companies. Each of those series must end at a different number than the company's series, so that a
- * comparison with the cluster's last issued number can reveal a wrong choice.
- */
-function shipperOf(all: readonly Tally[], company: string | undefined): Tally | undefined {
-  const shipper = all.find(({ files }) => companyOf(files.issuer) === company)
-  const isCarrier = ({ files, numbers }: Tally) =>
-    files.cargo > 0 &&
-    companyOf(files.issuer) !== company &&
-    numbers.at(-1)!.number !== shipper?.numbers.at(-1)?.number
-  return all.every((one) => one === shipper || isCarrier(one)) ? shipper : undefined
 }
 
 function notesOf(one: Tally): Sentence[] {

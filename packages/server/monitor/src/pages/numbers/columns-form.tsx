@@ -15,6 +15,11 @@ export function ColumnsForm({
   const { texts } = useMonitor()
   const { columns: words, choice } = texts.numbers
   const [picked, setPicked] = useState(roles.map((role) => role.picked))
+  const [isConfirmed, setConfirmed] = useState(false)
+  const [isTried, setTried] = useState(false)
+  const unread = doubts.filter(({ at }) => !picked.includes(at))
+  const isOpen = unread.length > 0 && !isConfirmed
+  const next = () => (isOpen ? setTried(true) : settling.pick([...picked, ...unread.map(({ at }) => at)]))
   const ofNumber = picked[roles.findIndex(({ role }) => role === 'number')]
   // A column has only one role, so it loses the role that it had before.
   const pick = (row: number, column: number) =>
@@ -23,9 +28,6 @@ export function ColumnsForm({
     <div class="question stack tight" data-question="columns" tabIndex={-1}>
       <h3>{words.title(file)}</h3>
       <p>{words.hint}</p>
-      {doubts.map((doubt) => (
-        <Notice key={doubt} tone="warn" title={doubt} />
-      ))}
       <div class="fields">
         {roles.map(({ role, name }, row) => (
           <SelectField
@@ -52,20 +54,27 @@ export function ColumnsForm({
           </SelectField>
         ))}
       </div>
-      {options.some((_, at) => !picked.includes(at + 1)) && (
-        <p class="quiet">
-          {words.others(
-            options
-              .filter((_, at) => !picked.includes(at + 1))
-              .map(({ title, examples }) =>
-                examples.length > 0 ? `${title} (${examples.join(', ')})` : title,
-              )
-              .join('; '),
-          )}
-        </p>
+      {unread.length > 0 && (
+        <div class="stack tight">
+          <p>{words.doubts}</p>
+          <ul>
+            {unread.map(({ at, text }) => (
+              <li key={at}>{text}</li>
+            ))}
+          </ul>
+          <label class="check">
+            <input
+              type="checkbox"
+              checked={isConfirmed}
+              onChange={({ currentTarget }) => setConfirmed(currentTarget.checked)}
+            />
+            {words.irrelevant}
+          </label>
+        </div>
       )}
+      {isTried && isOpen && <Notice tone="bad" title={words.undecided} />}
       <div class="actions">
-        <button class="button main" type="button" onClick={() => settling.pick(picked)}>
+        <button class="button main" type="button" onClick={next}>
           {choice.next}
         </button>
         <button class="button" type="button" onClick={settling.close}>

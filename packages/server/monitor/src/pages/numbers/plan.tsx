@@ -39,9 +39,7 @@ export function Plan({ plan, settling }: { plan: PlanView; settling: Settling })
       {range && ask(range)}
       <p class="quiet">
         {texts.locks.namespace}: {start?.namespace}.{' '}
-        {rows === undefined ? words.noList : words.read(files, format.number(rows))}{' '}
-        {plan.unusedColumns.length > 0 && words.unusedColumns(plan.unusedColumns.join(', '))}{' '}
-        {words.unchanged}
+        {rows === undefined ? words.noList : words.read(files, format.number(rows))} {words.unchanged}
         {plan.fileNotes?.flatMap((note) => [<br key={note} />, note])}
       </p>
       {plan.warnings?.map((warning) => (

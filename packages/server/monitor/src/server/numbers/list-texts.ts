@@ -10,23 +10,22 @@ import { PageProblem } from './problems.ts'
 
 // The monitor's messages about uploaded files. They replace those of the file reader that name command-line options.
 
-export const { say } = catalog(
+const { say } = catalog(
   {
-    series:
-      'The list has several series. Which one does the sequence {name} number? The others are left out.',
-    model: 'The list has several models. Which one does the sequence {name} number? The others are left out.',
     field: 'The field "{label}"',
     repeats:
       'Many rows repeat the number of the row above. If the table has one row for each item, choose the file again, and name the column of the item.',
     late: 'the first rows were read without the column "{title}": choose the file again, and name that column at once',
+    mixed:
+      "line {line}: one counter has the {role} '{first}' and '{second}': choose the file again, and enter one of them under \"{label}\" among the options",
   },
   {
-    series: 'A lista tem mais de uma série. Qual delas a sequência {name} numera? As outras ficam de fora.',
-    model: 'A lista tem mais de um modelo. Qual deles a sequência {name} numera? Os outros ficam de fora.',
     field: 'O campo "{label}"',
     repeats:
       'Muitas linhas repetem o número da linha de cima. Se a tabela tem uma linha por item, escolha o arquivo de novo e indique a coluna do item.',
     late: 'as primeiras linhas foram lidas sem a coluna "{title}": escolha o arquivo de novo e indique essa coluna logo no início',
+    mixed:
+      "linha {line}: um contador tem {role} '{first}' e '{second}': escolha o arquivo de novo e informe um desses valores em \"{label}\", entre as opções",
   },
 )
 
@@ -40,11 +39,8 @@ export function warningText(warning: Sentence, language: Language): string {
   const flag = option ? say('field', { label: textsOf(language).numbers.options[option] }) : values.flag
   const reworded = () => {
     switch (code) {
-      case 'sayIt':
-        return values.text as Sentence
       case 'repeats':
         return say(code)
-      case 'onlyInvoices':
       case 'onlyTables':
       case 'onlyWorkbooks':
       case 'oneColumn':
@@ -72,9 +68,16 @@ export function listProblem(error: unknown, file: string): unknown {
         ? error.sentence
         : undefined
   if (given === undefined) return error
-  const sentence = given.code === 'late' ? say('late', { title: given.values.title }) : given
+  const { title, line, role, first, second, flag } = given.values
+  const option = listOptions.find((one) => `--${one}` === flag)
+  const sentenceIn = (language: Language) => {
+    if (given.code === 'late') return say('late', { title })
+    if (given.code !== 'mixed' || option === undefined) return given
+    return say('mixed', { line, role, first, second, label: textsOf(language).numbers.options[option] })
+  }
   return new PageProblem(422, {
     code,
-    in: sentence.map((text) => (file === '' ? text : `${file}: ${text}`)).in,
+    in: (language, translate) =>
+      (file === '' ? '' : `${file}: `) + sentenceIn(language).in(language, translate),
   })
 }

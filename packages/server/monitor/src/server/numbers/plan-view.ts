@@ -11,10 +11,7 @@ type Line = Parameters<typeof settlementText>[0]
 export const textOf = (line: Line, language: Language): string => settlementText(line).in(language, String)
 
 /** A plan in words, cut to what a page can show. */
-export function viewOf(
-  plan: SettlementPlan,
-  language: Language,
-): Omit<PlanView, 'version' | 'rows' | 'unusedColumns'> {
+export function viewOf(plan: SettlementPlan, language: Language): Omit<PlanView, 'version' | 'rows'> {
   const linesOf = (lines: readonly Line[]): Lines => ({
     shown: lines
       .slice(0, LINES_MAX)

@@ -1,7 +1,7 @@
 import type { ExtraRoute } from '@tranca/gateway'
 import { badField, HttpError } from '@tranca/http'
 import { expect } from '@tranca/messages'
-import { ROLES, WORD_STATES } from '@tranca/tool/internal'
+import { EMPTY_CELLS, ROLES, WORD_STATES } from '@tranca/tool/internal'
 import { listOptions, type SettlementStart, uploadLimits } from '../../api/settlement.ts'
 import { objectIn, textIn, wholeIn } from './fields.ts'
 import { type Caller, numbersRoute, PageProblem, say } from './problems.ts'
@@ -108,6 +108,8 @@ function startIn({
   isInteractive,
   showsColumns,
   columns,
+  ignored = [],
+  emptyCells,
   statuses,
 }: Readonly<Record<string, unknown>>): SettlementStart {
   if (!Array.isArray(given)) throw badField('files', given, '[{name, size}]')
@@ -138,6 +140,8 @@ function startIn({
         textIn(`columns.${role}`, title),
       ]),
     ),
+    ignored: [ignored].flat().map((title) => textIn('ignored', title)),
+    emptyCells: emptyCells === undefined ? undefined : oneOf('emptyCells', emptyCells, EMPTY_CELLS),
     statuses: Object.fromEntries(
       Object.entries(objectIn('statuses', statuses)).map(([word, state]) => [
         word,

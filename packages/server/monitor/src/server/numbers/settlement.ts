@@ -86,7 +86,6 @@ export class Settlement {
       ...viewOf(plan, language),
       version: ++this.#version,
       rows: documents?.rows,
-      unusedColumns: [...(this.#list?.unused ?? [])],
       fileNotes: [...summaries, ...notes].map((note) => note.in(language, String)),
       warnings: warnings.map((warning) => warningText(warning, language)),
     }
@@ -112,7 +111,7 @@ export class Settlement {
       done: done.length,
       skipped: skipped.length,
       hasNewGaps: done.some(({ code }) => code.startsWith('gap')),
-      after: { ...viewOf(after, language), version, rows: undefined, unusedColumns: [] },
+      after: { ...viewOf(after, language), version, rows: undefined },
     }
   }
 

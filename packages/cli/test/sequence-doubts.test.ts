@@ -1,12 +1,13 @@
 // Needs: cluster
-// Tests `tranca sequence reconcile` in a script, where nobody can answer a prompt about an ambiguous input file. The
-// command must refuse to run only if the answer would affect the result.
+// Tests `tranca sequence reconcile` with files that can be read in several ways. A person answers at a terminal, and a
+// script with options. Without an answer, the command changes and records nothing.
 import { utimesSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { connect } from '@tranca/client'
 import t from 'tap'
 import { exitCodes } from '../src/exit-codes.ts'
-import { startTestCluster, tranca } from './kit.ts'
+import { run } from '../src/run.ts'
+import { memoryIo, startTestCluster, tranca } from './kit.ts'
 
 const state = t.testdir()
 const cluster = await startTestCluster(join(state, 'cluster'), 1)
@@ -18,7 +19,7 @@ t.teardown(async () => {
 })
 
 const [OWN, CARRIER] = ['11222333000181', '99888777000166']
-const CHANGES = [['--repair'], ['--settle', '--yes']]
+const MODES = [[], ['--repair'], ['--settle', '--yes']]
 const spec = { kind: 'gapless', digits: 'decimal', width: 6, start: '000001' } as const
 const scope = { company: '', branch: '' }
 let runs = 0
@@ -43,8 +44,8 @@ const VOIDING_OF_2 = `<retInutNFe><infInut><tpAmb>1</tpAmb><cStat>102</cStat><CN
 <nNFIni>2</nNFIni><nNFFin>2</nNFFin><nProt>135260000000001</nProt></infInut></retInutNFe>`
 
 /** Creates a sequence with one number for each letter: `c` is confirmed, `f` is free, and `g` is a gap. */
-async function sequence(letters: string): Promise<string> {
-  const about = { owner: 'erp', name: `nf${++runs}`, scope }
+async function sequence(letters: string, branch = ''): Promise<string> {
+  const about = { owner: 'erp', name: `nf${++runs}`, scope: { ...scope, branch } }
   const drawn = []
   for (const _ of letters) drawn.push(await session.request({ op: 'sequence.reserve', ...about, spec }))
   for (const [at, { value, id }] of drawn.entries()) {
@@ -66,13 +67,16 @@ function writeList(path: string, text: string): void {
   utimesSync(path, afterDraws, afterDraws)
 }
 
-function withReport(name: string, titles: string, rows: string, flags: readonly string[]) {
+function reportCommand(name: string, titles: string, rows: string, flags: readonly string[] = []) {
   const path = join(state, 'report.csv')
   const lines = rows.split('|')
   writeList(path, `${titles}\n${lines.join('\n')}\n`)
   const counted = ['--grace', '0s', '--rows', String(lines.length)]
-  return tranca(['sequence', 'reconcile', name, path, ...counted, ...flags], here)
+  return ['sequence', 'reconcile', name, path, ...counted, ...flags]
 }
+
+const withReport = (...args: Parameters<typeof reportCommand>) => tranca(reportCommand(...args), here)
+const flat = (text: string) => text.replace(/[\s\\]+/g, ' ')
 
 function withInvoices(name: string, files: readonly string[], flags: readonly string[] = []) {
   // `sequence reconcile` takes a file's modification time as the time of its export, unless the file's name ends in
@@ -85,59 +89,82 @@ function withInvoices(name: string, files: readonly string[], flags: readonly st
 const stateOf = async (name: string, value: string) =>
   (await session.request({ op: 'sequence.lookup', namespace: 'production', name, scope, value })).state
 
-await t.test('a doubtful column stops only a run that would change a number', async (t) => {
-  for (const [titles, one, other] of [
-    ['Numero;Sér.', '1', '2'],
-    ['Numero;Modelo', '55', '65'],
+const proofsOf = async (name: string) =>
+  (await session.request({ op: 'sequence.reconciliations', namespace: 'production' })).reconciliations.filter(
+    (one) => one.name === name,
+  )
+
+await t.test('a plain query stays quiet, and a harmless column stops no script', async (t) => {
+  const name = await sequence('ccc', '0101')
+  const { code, stderr } = await withReport(name, 'number;branch', '1;0101|2;0101|3;0101')
+  t.strictSame([code, stderr], [0, ''])
+  const repaired = await withReport(name, 'number;amount', '1;10|2;55|3;10', ['--repair'])
+  t.match(repaired, { code: 0, stderr: 'Columns: number "number".' })
+})
+
+await t.test('an open doubt changes nothing, and is no proof', async (t) => {
+  for (const [titles, rows, cure] of [
+    ['Numero;Talão', '1;1|2;2|3;1', /--ignore-column '?Talão/],
+    ['Numero;Modelo', '1;55|2;65|3;55', /choose one with --model/],
+    ['Numero;Status NF-e', '1;Aprovada|2;Rejeitada|3;Aprovada', /--status Aprovada=STATE/],
   ] as const) {
-    const rows = `1;${one}|2;${one}|3;${other}`
-    for (const flags of CHANGES) {
-      const matching = await withReport(await sequence('ccc'), titles, rows, flags)
-      t.match(matching, { code: 0, stderr: /-column\s+none/ }, 'the warning stays')
-      const name = await sequence('ccf')
-      t.match(await withReport(name, titles, rows, flags), { code: exitCodes.usage, stderr: /-column/ })
-      t.equal(await stateOf(name, '000003'), 'free')
+    const name = await sequence('cgc')
+    for (const flags of MODES) {
+      const { code, stderr } = await withReport(name, titles, rows, flags)
+      t.match({ code, stderr: flat(stderr) }, { code: exitCodes.usage, stderr: cure })
     }
-    const lost = await withReport(await sequence('cccc'), titles, rows, ['--repair'])
-    t.match(lost, { code: exitCodes.refused, stdout: /000004/ })
+    t.strictSame([await stateOf(name, '000002'), await proofsOf(name)], ['gap', []])
   }
 })
 
-await t.test('series that take turns share one numbering', async (t) => {
-  for (const flags of CHANGES) {
-    const name = await sequence('ccfc')
-    t.equal((await withReport(name, 'Numero;Sér.', '1;1|2;2|3;1|4;2', flags)).code, 0)
-    t.not(await stateOf(name, '000003'), 'free')
-  }
+await t.test(
+  'a script answers with options, and the result counts the rows that they leave out',
+  async (t) => {
+    const name = await sequence('ccc', '0101')
+    const report = [
+      'Filial;Numero;Talão;Canal',
+      '0101 - MATRIZ;1;1;a|;2;1;b|;3;1;a|;301;2;a|0102;1;1;b',
+    ] as const
+    const flags = [
+      '--branch',
+      '0101',
+      '--series-column',
+      'talão',
+      '--series',
+      '1',
+      '--ignore-column',
+      'Canal',
+    ]
+    const { code, stdout } = await withReport(name, ...report, [...flags, '-o', 'json'])
+    t.has({ code, ...JSON.parse(stdout) }, { code: 0, leftOut: 2, counters: [{ documents: 3 }] })
+    for (const more of MODES)
+      t.match(flat((await withReport(name, ...report, [...flags, ...more])).stdout), /Rows left out .*: 2\./)
+    for (const wrong of [
+      ['--status', 'x=paid'],
+      ['--empty-cells', 'below'],
+    ])
+      t.match(await withReport(name, ...report, wrong), { code: exitCodes.usage, stderr: wrong[1] })
+  },
+)
+
+await t.test('the command prints the options for the answers that a person has given', async (t) => {
+  const io = memoryIo({ TRANCA_ADDRESSES: cluster.addresses.join() }, Date.now)
+  // The replies: the first column in doubt (1) holds the series (3), of which the sequence numbers the first (1). The
+  // other column does not matter (2), and the unknown status is a document (1).
+  const typed = ['1', '3', '1', '2', '1']
+  const rows = '1;1;Autorizada;a|2;1;Autorizada;b|3;1;Impressa;a|4;2;Autorizada;a'
+  const command = reportCommand(await sequence('ccc'), 'Numero;Sér.;Situação;Canal', rows)
+  t.equal(await run(command, { ...io, ask: async () => typed.shift()! }), 0)
+  const options = flat(io.err()).split('without a question: ')[1]!.replaceAll("'", '').trim()
+  t.equal(options, '--series 1 --series-column Sér. --ignore-column Canal --status Impressa=document')
+  t.equal((await tranca([...command, ...options.split(' ')], here)).code, 0)
 })
 
-await t.test('an unknown status stops only a change of its own number', async (t) => {
-  const report = ['Numero;Situação', '1;Autorizada|2;Impressa|3;Autorizada'] as const
-  for (const flags of CHANGES) {
-    const other = await sequence('ccf')
-    t.equal((await withReport(other, ...report, flags)).code, 0)
-    t.not(await stateOf(other, '000003'), 'free')
-    const own = await sequence('cfc')
-    t.match(await withReport(own, ...report, flags), { code: exitCodes.usage, stderr: /Impressa=/ })
-    t.equal(await stateOf(own, '000002'), 'free')
-  }
-})
-
-await t.test("a shipper's invoices are told from its carrier's by the counter's last number", async (t) => {
-  const files = (numbers: readonly number[], offset: number) =>
-    numbers.flatMap((number) => [invoice(number), invoice(number + offset, true)])
-  const refused = { code: exitCodes.usage, stderr: /--cnpj/ }
-  const shipper = await sequence('ccc')
-  t.match(await withInvoices(shipper, files([1, 3], 5)), { code: exitCodes.refused, stdout: /000002/ })
-  const carrier = await sequence('cccccccc')
-  for (const flags of [[], ['--repair', '--rows', '3']]) {
-    t.equal((await withInvoices(shipper, files([1, 2, 3], 5), flags)).code, 0)
-    t.match(await withInvoices(carrier, files([1, 2, 3], 5), flags), refused)
-    t.match(await withInvoices(shipper, files([1, 2, 3], 0), flags), refused, 'both end with the counter')
-  }
-  const settle = ['--settle', '--yes', '--company', '', '--branch', '']
-  t.equal((await withInvoices(shipper, files([1, 2, 3], 5), settle)).code, 0)
-  t.match(await withInvoices(carrier, files([1, 2, 3], 5), settle), refused)
+await t.test("a script names the issuer of files that may be a carrier's", async (t) => {
+  const files = [1, 2, 3].flatMap((number) => [invoice(number), invoice(number + 5, true)])
+  const name = await sequence('ccc')
+  t.match(await withInvoices(name, files), { code: exitCodes.usage, stderr: /--cnpj/ })
+  t.equal((await withInvoices(name, files, ['--cnpj', OWN])).code, 0)
 })
 
 await t.test('a voided number that is a gap already is no difference, and a repair records it', async (t) => {
