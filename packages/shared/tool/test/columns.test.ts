@@ -133,7 +133,10 @@ await t.test('one counter has one issuer, also if the sequence does not count by
 await t.test(
   'a value in the first row of its group applies to the group, but a status does not',
   async (t) => {
-    t.equal(await rowsOf(table('Filial;Nota Fiscal', '0101;1|;2|0102;|;1|;2')), '1/0101 2/0101 1/0102 2/0102')
+    t.equal(
+      await rowsOf(table('Filial;Nota Fiscal', '0101;1|;2|0102;|;1|;2')),
+      '1/0101 2/0101 /0102 1/0102 2/0102',
+    )
     t.equal(await rowsOf(table('Filial;Série;NF', '01;1;1|;;2|02;1;1|;;2')), '1/01/1 2/01/1 1/02/1 2/02/1')
     t.equal(
       await rowsOf(workbook({ a: [['NF', 'Modelo'], [1, 55], [2], [1, 65], [2]] }), { model: '65' }),

@@ -153,7 +153,7 @@ await t.test('a report may have the usual titles, and a person picks any other',
   t.equal(await read([report('Controle')], { column: 'controle' }), '7,8')
   await t.rejects(read([report('Numero')], { column: 'other' }), /Which column/)
   await t.rejects(read(['Documento;Nota Fiscal\n1;2\n']), /Which column/)
-  t.equal(await read(['numero;Nota Fiscal\n1;2\n']), '1')
+  await t.rejects(read(['numero;Nota Fiscal\n1;2\n']), /may be the number/)
   t.equal(await read(['numero;Nota Fiscal\n1;2\n'], { column: 'Nota Fiscal' }), '2')
   t.equal(await read(['Empresa;Aço;Setor;Vendas\nNF;Valor\n1;2\n']), '1')
   t.equal(await read(['<Vendas>\nNota Fiscal\n1\n']), '1')

@@ -89,7 +89,7 @@ async function outcomeOf(erp: Company, listOf: () => List) {
   }
   const { differences } = await reconcile(clerk, 'nf', rows, { company: '01', repair: true, graceMs: 0 })
   const facts = await gatherFacts(clerk, { documents: await readDocuments(clerk, listOf(), SELECTION) })
-  const answers = { ...SURE, latest: 'yes', absent: 'yes', ours: 'yes', range: 'no' }
+  const answers = { ...SURE, latest: 'yes', absent: 'yes', gone: 'yes', ours: 'yes', range: 'no' }
   await applySettlement(clerk, { facts, answers, plan: planSettlement(facts, answers) }, { owner: 'clerk' })
   return { differences: differences.map(({ kind, from, to }) => [kind, from, to]), ...numbersOf(erp) }
 }
@@ -156,7 +156,8 @@ await t.test(
         return { number: at + 1, fate: at === 0 || random.chance(0.9) ? 'authorized' : random.pick(FATES) }
       })
       const report = new Report(random, invoices, extra, true)
-      const rows = (await Array.fromAsync(reportList(erp, report, report.ask).read())).flat()
+      const rows = []
+      for await (const some of reportList(erp, report, report.ask).read()) rows.push(...some)
       deepStrictEqual(
         rows.map(({ taxState = 'document' }) => taxState),
         invoices.map(({ fate }) => STATES[fate]),

@@ -35,7 +35,10 @@ export class Groups {
     this.#places = places
     this.#options = options
     const roles = GROUPED.filter((role) => places[role] !== undefined)
-    const columns = roles.map((role) => first.map((row) => row.cellAt(places[role]!)))
+    const rows = first.filter((row) =>
+      ['number' as const, ...roles].some((role) => row.cellAt(places[role]!) !== ''),
+    )
+    const columns = roles.map((role) => rows.map((row) => row.cellAt(places[role]!)))
     const beginnings = columns.map(beginningsOf)
     for (const [at, role] of roles.entries()) {
       const cells = columns[at]!
@@ -43,7 +46,7 @@ export class Groups {
       const isGrouped =
         beginnings[at]!.has(0) &&
         cells.includes('') &&
-        cells.every((cell, row) => cell === '' || beginnings.some((rows) => rows.has(row)))
+        cells.every((cell, row) => cell === '' || beginnings.some((some) => some.has(row)))
       if (places.sequence !== undefined || cells.every((cell) => cell === ''))
         this.#meanings.set(role, 'empty')
       else if (isGrouped ? !mayBeEmpty(role) : isQuery)

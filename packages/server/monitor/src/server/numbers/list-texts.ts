@@ -17,7 +17,7 @@ const { say } = catalog(
       'Many rows repeat the number of the row above. If the table has one row for each item, choose the file again, and name the column of the item.',
     late: 'the first rows were read without the column "{title}": choose the file again, and name that column at once',
     mixed:
-      "line {line}: one counter has the {role} '{first}' and '{second}': choose the file again, and enter one of them under \"{label}\" among the options",
+      "line {line}: one counter has the {role} '{first}' and '{second}': choose the file again, and enter one of them in the field \"{label}\"",
   },
   {
     field: 'O campo "{label}"',
@@ -25,7 +25,7 @@ const { say } = catalog(
       'Muitas linhas repetem o número da linha de cima. Se a tabela tem uma linha por item, escolha o arquivo de novo e indique a coluna do item.',
     late: 'as primeiras linhas foram lidas sem a coluna "{title}": escolha o arquivo de novo e indique essa coluna logo no início',
     mixed:
-      "linha {line}: um contador tem {role} '{first}' e '{second}': escolha o arquivo de novo e informe um desses valores em \"{label}\", entre as opções",
+      "linha {line}: um contador tem {role} '{first}' e '{second}': escolha o arquivo de novo e informe um desses valores no campo \"{label}\"",
   },
 )
 
