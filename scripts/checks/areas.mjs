@@ -37,7 +37,7 @@ export const areas = {
   erp: numbers,
   vendor: packages('portal vendor license-key'),
   cluster: packages('node cli gateway'),
-  clients: packages('client-dotnet'),
+  clients: otherClients,
   drills: [...consensus, ...drills('scenarios')],
   'table-drill': [...numbers, ...drills('erp/table')],
   'back-drill': [...numbers, ...recovery, ...drills('erp/going-back')],

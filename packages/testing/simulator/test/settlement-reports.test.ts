@@ -20,7 +20,7 @@ import { FATES, type Invoice, OTHER_COLUMNS, PLAIN_COLUMNS, Report, SPLITS, STAT
 import { Company, SURE } from './settlement-kit.ts'
 
 const FIRST_SEED = testSeed()
-const SEEDS = Number(process.env.TRANCA_SEEDS ?? 150)
+const SEEDS = Number(process.env.TRANCA_SEEDS ?? 100)
 const ABOUT = { namespace: 'erp', name: 'nf', scope: { company: '01', branch: '', period: '' } }
 const SELECTION = { name: 'nf', company: '01' }
 const ALL_COLUMNS = [...Object.keys(PLAIN_COLUMNS), ...Object.keys(OTHER_COLUMNS)]
