@@ -250,7 +250,7 @@ await t.test('gaps are exported for the tax authority, and keep its answer', asy
   const why = ['--reason', 'numbers of a series that was closed']
   await tranca(['sequence', 'set', 'fiscal', '000000010', '--kind', 'gapless', ...why], here)
   await tranca(['sequence', 'set', 'fiscal', '000001510', ...why], here)
-  const issuer = ['--uf', '35', '--cnpj', '12.ABC.345/01DE-35', '--series', '1']
+  const issuer = ['--uf', '35', '--cnpj', '12.ABC.345/01DE-35', '--model', '55', '--series', '1']
   const folder = join(state, 'inut')
   const one = ['sequence', 'gaps', 'fiscal', '--export', 'inutnfe', ...issuer]
   t.equal((await tranca(one, here)).code, 2, 'two declarations need a folder')

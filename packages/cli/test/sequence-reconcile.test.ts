@@ -324,7 +324,7 @@ await t.test('one file has several branches and periods, written in several ways
     /pv\/0101\/2020 has 1 free number that no document will get/,
   )
   t.match(await trancaJson(['sequence', 'gaps', 'pv'], here), [{ from: '000001', kind: 'free' }])
-  const issuer = ['--uf', 'SP', '--cnpj', '12.345.678/0001-95', '--series', '1']
+  const issuer = ['--uf', 'SP', '--cnpj', '12.345.678/0001-95', '--model', '55', '--series', '1']
   t.match(await trancaJson(['sequence', 'gaps', 'pv', '--export', 'inutnfe', ...issuer], here), [
     { year: 2020, from: 1, to: 1 },
   ])
@@ -466,9 +466,9 @@ await t.test('a folder of invoices is compared, and a person picks the series', 
   t.match(io.err(), 'Read: CNPJ 11222333000181, model 55, series 1: 2 numbers, from 1 to 2.')
 })
 
-const exportOptions = ['--export', 'inutnfe', '--uf', 'SP', '--cnpj', '12.345.678/0001-95', '--series', '1']
+const exportOptions = '--export inutnfe --uf SP --cnpj 12.345.678/0001-95 --series 1 --model 65'.split(' ')
 
-await t.test('an export of gaps warns while the documents of its branch do not agree', async (t) => {
+await t.test('an export needs the model, and withholds a gap that has a document', async (t) => {
   for (const [name, branch] of [
     ['inut', '01'],
     ['inut', '02'],
@@ -477,7 +477,6 @@ await t.test('an export of gaps warns while the documents of its branch do not a
     const nf = counter(name, {}, { branch })
     await nf.use(1)
     await nf.set('000005')
-    await tranca(['sequence', 'configure', name, '--declare-gaps', 'yes'], here)
   }
   const gaps = (branch: string) => ['sequence', 'gaps', 'inut', '--branch', branch]
   const exported = (branch: string) => [...gaps(branch), ...exportOptions]
@@ -487,23 +486,22 @@ await t.test('an export of gaps warns while the documents of its branch do not a
   t.match((await compared('inut', '01')).stdout, 'on a document, but a gap')
   t.match((await compared('inut2', '02')).stdout, 'on a document, but a gap')
 
+  t.match(await tranca(exported('02').slice(0, -2), here), {
+    code: exitCodes.usage,
+    stderr: '--model: missing',
+  })
   const other = await tranca(exported('02'), here)
+  t.match(other.stdout, '<mod>65</mod>')
   t.match(other.stderr, /^Declarations written: 1 .* Sign and send/, 'only its own counter counts')
 
   const before = await trancaJson(gaps('01'), here)
-  const io = memoryIo({ TRANCA_ADDRESSES: cluster.addresses.join() }, Date.now)
-  t.equal(await runCommand(exported('01'), { ...io, ask: async () => '' }), exitCodes.usage)
-  t.strictSame([io.out(), await trancaJson(gaps('01'), here)], ['', before], 'a person is asked first')
-
   const script = await tranca(exported('01'), here)
-  t.match(script, { code: 0, stdout: /<nNFIni>2<\/nNFIni><nNFFin>5</, stderr: /found differences/ })
-  t.notMatch(script.stderr, 'Sign and send')
+  t.match(script.stderr, /Not exported: inut\/01: 000002\.\.000005 \(4\).*found a\s+document.*--settle/s)
+  t.strictSame([script.stdout, await trancaJson(gaps('01'), here)], ['', before])
 
-  const [, reopen] = /^ +tranca (sequence file .*)$/m.exec(script.stderr)!
-  t.match(await tranca(reopen!.split(' '), here), { code: 0 })
   t.match(await compared('inut', '01', '--settle', '--yes'), { code: 0 })
   const again = await tranca([...exported('01'), '-o', 'json'], here)
-  t.strictSame(again.stderr, '', 'the advice ends the warning')
+  t.strictSame(again.stderr, '', 'the advice releases the other numbers')
   t.match(JSON.parse(again.stdout), [
     { from: 2, to: 2 },
     { from: 4, to: 5 },

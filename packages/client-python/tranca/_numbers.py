@@ -267,7 +267,7 @@ class Numbers:
                 raise ValueError(f"after: {after!r}, expected a value of {len(number.value)} digits")
             is_late = after is not None and number.value <= after
             if is_late and not number.reissued:
-                reason = f"the application has counted up to {after}"
+                reason = f"countedByApplication: {after}"
                 self._session.request("sequence.ensureAtLeast", {**number._counter, "value": after, "reason": reason})
             try:
                 transaction = use(number._row)
@@ -286,7 +286,7 @@ class Numbers:
             # The insert has shown that no document has it.
             self._table.delete_row(connection, number._row)
             drawn.pop()
-            self._declare_gap(number, f"out of order: the application has counted up to {after}")
+            self._declare_gap(number, f"outOfOrderAfter: {after}")
         # The shared text has the code `database`, but this client documents `counterBehind`.
         raise TrancaError("counterBehind", describe("counterBehind", sequence.name)[1])
 

@@ -39,6 +39,7 @@ export { endsWithCounters, hasGuessedState } from './reconcile/list-fit.ts'
 export { endsOf, ListedRanges } from './reconcile/listed-range.ts'
 export { copyOf, DOCUMENT_SIZE, documentsMax } from './reconcile/memory.ts'
 export { reportDocumented } from './reconcile/missing-rows.ts'
+export { type Differing, onDocumentsOf } from './reconcile/on-documents.ts'
 export { hasDocument, type Pile, stateOf } from './reconcile/pile.ts'
 export {
   ALL,

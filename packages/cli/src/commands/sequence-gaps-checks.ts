@@ -1,32 +1,7 @@
-import { collect, pagesOf } from '@tranca/client/internal'
+import { pagesOf } from '@tranca/client/internal'
 import type { GapSeen } from '@tranca/settlement/inutnfe'
-import { confirm } from '../confirm.ts'
 import type { Context } from '../context.ts'
 import type { ScopeOptions } from './sequence-options.ts'
-
-/**
- * Warns, and returns true, if the last `sequence reconcile` found differences in the company and branch of one of these
- * gaps. The cluster does not report which numbers differ, so a document may have a number of the gap. A person at a
- * terminal must agree before the export goes on.
- */
-export async function checkDifferences(
-  context: Context,
-  name: string,
-  gaps: readonly Pick<GapSeen, 'scope'>[],
-): Promise<boolean> {
-  const { namespace, io, out, texts } = context
-  const { rows } = await context.withAdmin((admin) =>
-    collect(admin, { op: 'sequence.reconciliations', namespace, prefix: name }, 'reconciliations'),
-  )
-  const hasDifferences = rows
-    .filter((row) => row.name === name && row.differences > 0)
-    .some((row) => gaps.some(({ scope }) => scope.company === row.company && scope.branch === row.branch))
-  if (!hasDifferences) return false
-  out.warn('gaps.documentsDiffer')
-  if (io.ask !== undefined && out.form === 'table')
-    await confirm(context, texts.get('gaps.exportAnyway'), false)
-  return true
-}
 
 /**
  * Warns if a gap is not shown only because `--company` or `--branch` was left out. An omitted option selects the

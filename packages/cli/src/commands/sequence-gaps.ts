@@ -2,8 +2,11 @@ import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { ResultOf } from '@tranca/client'
 import { pagesOf } from '@tranca/client/internal'
+import { isToFile } from '@tranca/health/internal/gap-filing'
 import { plainCnpj } from '@tranca/license-key/cnpj'
+import { settlementText } from '@tranca/messages'
 import { gapReasonText } from '@tranca/messages/internal'
+import type { GapReasonCode } from '@tranca/protocol/internal'
 import {
   checkIssuer,
   type Declaration,
@@ -23,13 +26,19 @@ import { warnGiven } from '../given-options.ts'
 import { wholeNumber } from '../numbers.ts'
 import { rowLimit, warnOfMore } from '../pages.ts'
 import { counterMeant } from './sequence-counter.ts'
-import { checkDifferences, warnOfOmittedScope } from './sequence-gaps-checks.ts'
+import { warnOfOmittedScope } from './sequence-gaps-checks.ts'
 import { type ScopeOptions, scopeOf, scopeOptions } from './sequence-options.ts'
 
 /** Records that one request of `sequence.file` may have. */
 const FILED_MAX = 1_000
 
 type Stranded = NonNullable<ResultOf<'sequence.gaps'>['stranded']>[number]
+
+const strandedReasons: Readonly<Record<Stranded['cause'], GapReasonCode>> = {
+  periodEnded: 'unusedInItsPeriod',
+  rangeEnded: 'unusedInItsRange',
+  idle: 'takenByNoDocument',
+}
 
 /** A gap record, or free numbers that no document will get. Those have the kind `free`, and no id. */
 type Listed = Omit<GapSeen, 'id' | 'kind'> & { readonly id?: number; readonly kind: GapSeen['kind'] | 'free' }
@@ -48,7 +57,7 @@ export function addGaps(kit: Kit, sequence: Command): void {
         ['--export <csv|json|inutnfe>', 'option.export'],
         ['--uf <state>', 'option.uf'],
         ['--cnpj <id>', 'option.cnpj'],
-        ['--model <55|65>', 'option.model', '55'],
+        ['--model <55|65>', 'option.model'],
         ['--series <number>', 'option.series'],
         ['--homologation', 'option.homologation'],
         ['--max <count>', 'option.declaredMax', '1000'],
@@ -62,7 +71,7 @@ export function addGaps(kit: Kit, sequence: Command): void {
       examples: [
         'tranca sequence gaps invoices',
         'tranca sequence gaps nf --company 01 --branch 0101 --period 2026 --export csv > gaps.csv',
-        'tranca sequence gaps nf --export inutnfe --uf 35 --cnpj 12.345.678/0001-95 --series 1 --out inut',
+        'tranca sequence gaps nf --export inutnfe --uf 35 --cnpj 12.345.678/0001-95 --model 55 --series 1 --out inut',
         'tranca sequence gaps invoices --export json',
       ],
       exits: ['ok', 'refused', 'usage', 'unreachable', 'timeout'],
@@ -119,7 +128,17 @@ async function gaps(context: Context, options: GapsOptions, name: string): Promi
     throw complaint('notEither', { flag: '--export', text: wanted, some: 'csv, json', last: 'inutnfe' })
   }
   if (wanted !== 'inutnfe') {
-    const unused = ['uf', 'cnpj', 'series', 'homologation', 'again', 'lost', 'reason', 'out'] as const
+    const unused = [
+      'uf',
+      'cnpj',
+      'model',
+      'series',
+      'homologation',
+      'again',
+      'lost',
+      'reason',
+      'out',
+    ] as const
     warnGiven(context, options, unused, 'unusedWithout', '--export inutnfe')
   }
   // An incomplete export would be mistaken for a complete one.
@@ -134,7 +153,7 @@ async function gaps(context: Context, options: GapsOptions, name: string): Promi
       const free: Listed[] = []
       for await (const { gaps, stranded = [] } of pagesOf(admin, request)) {
         records.push(...gaps)
-        free.push(...stranded.map((run) => asGap(context, name, run)))
+        free.push(...stranded.map((run) => asGap(name, run)))
       }
       const total = records.length + free.length
       return {
@@ -145,7 +164,7 @@ async function gaps(context: Context, options: GapsOptions, name: string): Promi
     })
   const { records, free, total } = await read()
   const rows: readonly Listed[] = [...records, ...free]
-  if (wanted === 'csv') out.raw(csvOf(rows))
+  if (wanted === 'csv') out.raw(csvOf(rows, context.texts.language))
   else if (wanted === 'inutnfe') {
     await exportDeclarations(context, options, name, { records, free }, read).catch((error: unknown) => {
       if (!(error instanceof DeclarationError)) throw error
@@ -179,12 +198,12 @@ async function gaps(context: Context, options: GapsOptions, name: string): Promi
   warnOfMore(out, limit, total)
 }
 
-function asGap({ texts }: Context, name: string, { cause, ...run }: Stranded): Listed {
+function asGap(name: string, { cause, ...run }: Stranded): Listed {
   return {
     name,
     ...run,
     kind: 'free',
-    reason: texts.get(`stranded.${cause}`),
+    reason: strandedReasons[cause],
     session: 0,
     client: '',
     owner: '',
@@ -192,7 +211,7 @@ function asGap({ texts }: Context, name: string, { cause, ...run }: Stranded): L
 }
 
 /** The titles are for programs: the same in every language. */
-function csvOf(rows: readonly Listed[]): string {
+function csvOf(rows: readonly Listed[], language: string): string {
   const titles = [
     'name',
     'company',
@@ -224,7 +243,7 @@ function csvOf(rows: readonly Listed[]): string {
       new Date(gap.wallMs).toISOString(),
       gap.owner,
       gap.client,
-      gap.reason,
+      gapReasonText(gap.reason, language),
       gap.id ?? '',
       gap.filing?.state ?? '',
       gap.filing?.protocol ?? '',
@@ -281,26 +300,26 @@ async function exportDeclarations(
   context: Context,
   options: GapsOptions,
   name: string,
-  { records, free }: Holes,
+  holes: Holes,
   readAgain: () => Promise<Holes>,
-  knownToDiffer?: boolean,
 ): Promise<void> {
   const { out, owner, namespace, timeoutMs: deadlineMs } = context
   const issuer = {
     uf: stateCode(options.uf ?? missing('--uf')),
     cnpj: plainCnpj(options.cnpj ?? missing('--cnpj')),
-    model: wholeNumber('--model', options.model, 55, 65) ?? 55,
+    model: wholeNumber('--model', options.model, 0, 99) ?? missing('--model'),
     series: wholeNumber('--series', options.series, 0, 999) ?? missing('--series'),
     environment: options.homologation === true ? 'homologation' : 'production',
   } as const
   checkIssuer(issuer)
   const max = wholeNumber('--max', options.max, 1, 10_000) ?? 1_000
-  const done = ['filed', 'accepted', 'used', ...(options.again === true ? [] : ['exported'])]
-  const open = records.filter(({ kind, filing }) => {
-    return kind !== 'unauthorized' && !done.includes(filing?.state ?? '')
-  })
-  const due = options.lost === true ? open : open.filter(({ kind }) => kind !== 'lost')
-  const hasDifferences = knownToDiffer ?? (await checkDifferences(context, name, [...due, ...free]))
+  const isOpen = (gap: Listed) =>
+    isToFile({ ...gap, mustFile: true }) && (options.again === true || gap.filing?.state !== 'exported')
+  const mayExport = ({ withheld }: Listed) =>
+    withheld === undefined || (withheld === 'unknown' && options.lost === true)
+  const open = [...holes.records, ...holes.free].filter(isOpen)
+  const due = holes.records.filter(isOpen).filter(mayExport)
+  const free = holes.free.filter(mayExport)
   if (free.length > 0) {
     // What cannot be exported is refused before anything changes.
     const planned = [...due, ...free.map((run) => ({ ...run, id: 0, kind: 'declared' as const }))]
@@ -312,13 +331,17 @@ async function exportDeclarations(
         await session.request({ op: 'sequence.gap', owner, name, scope, from, to, reason }, { deadlineMs })
       }
     })
-    return exportDeclarations(context, options, name, await readAgain(), readAgain, hasDifferences)
+    return exportDeclarations(context, options, name, await readAgain(), readAgain)
   }
-  const lost = open.length - due.length
-  if (lost > 0) out.warn('say.lostNotExported', { count: lost })
+  const withheld = open.filter((gap) => !mayExport(gap))
+  for (const gap of withheld)
+    out.warn('gaps.withheld', {
+      text: context.texts.phrase(settlementText({ ...gap, code: `withheld.${gap.withheld!}` })),
+    })
+  if (withheld.some((gap) => gap.withheld !== 'exempt')) out.warn('gaps.settleFirst', { name, namespace })
   const declarations = declarationsOf(due, issuer, { max, reason: options.reason })
   if (declarations.length === 0) {
-    out.say('say.nothingToDeclare', { name })
+    if (withheld.length === 0) out.say('say.nothingToDeclare', { name })
     return
   }
   for (const { from, to, wasConfirmed } of due) if (wasConfirmed) out.warn('gaps.wereStored', { from, to })
@@ -333,8 +356,8 @@ async function exportDeclarations(
   }
   const ids = [...new Set(written.flatMap((one) => one.gaps))]
   await report(context, name, ids, { state: 'exported' })
-  const values = { count: written.length, folder: folder ?? '-', name, namespace, ids: ids.map(String) }
-  out.data(written, () => out.say(hasDifferences ? 'gaps.exportedInDoubt' : 'say.exported', values))
+  const values = { count: written.length, folder: folder ?? '-' }
+  out.data(written, () => out.say('say.exported', values))
 }
 
 function missing(flag: string): never {

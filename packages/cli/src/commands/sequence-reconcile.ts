@@ -30,7 +30,13 @@ import { settle } from './sequence-settle.ts'
  * The kinds of differences between the ERP's documents and the cluster's numbers that `--settle` cannot repair, such as
  * one number on two documents. A person must resolve them in the ERP or with the tax authority.
  */
-const NEED_PERSON: ReadonlySet<string> = new Set(['twice', 'conflict', 'rejected', 'unanswered'])
+const NEED_PERSON: ReadonlySet<string> = new Set([
+  'twice',
+  'conflict',
+  'rejected',
+  'unanswered',
+  'contingency',
+])
 
 /** `sequence reconcile`: compares a sequence with the numbers in the application's own table. */
 export function addReconcile(kit: Kit, sequence: Command): void {

@@ -108,7 +108,11 @@ async function settleAll(context: Context, options: ReconcileFlags, args: readon
         await session.close()
       }
       const gaps = outcome.done.filter(isGap)
-      if (facts.counters.some(({ name, mustFile }) => !mustFile && gaps.some((gap) => gap.name === name)))
+      if (
+        facts.counters.some(
+          ({ name, mustFile }) => mustFile === undefined && gaps.some((gap) => gap.name === name),
+        )
+      )
         dialog.say('settle.declareGaps')
       dialog.section('settle.changed', outcome.steps)
     } else if (plan.steps.length > 0) {

@@ -50,7 +50,7 @@ export function declareAdvice(
         code === '' ? [] : `--${part} ${shellWord(code)}`,
       ),
       `-n ${shellWord(namespace)}`,
-      `--reason ${shellWord(texts.get('reconcile.declareReason'))}`,
+      '--reason neverAuthorized',
     ]),
   )
   return commands.length === 0

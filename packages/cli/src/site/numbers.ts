@@ -59,7 +59,7 @@ async function authorizeRange(
     // Send the center's sequence definition only if the site does not have the sequence yet. An existing sequence keeps
     // its own definition.
     const definition = known === undefined ? { spec } : {}
-    await session.request({ ...request, ...definition, reason: 'numbers that the center gave to this site' })
+    await session.request({ ...request, ...definition, reason: 'givenToThisSite' })
     return true
   } finally {
     await session.close()

@@ -813,8 +813,6 @@ export const en = {
     'Removed. {counter} still has ranges: {count}. To remove those of another site: --clear --site NAME.',
   'say.rangesCleared': '{counter} has no authorized ranges any more: every number may be issued.',
   'say.filed': "Gap records of '{name}' that are now {state}: {count}.",
-  'say.lostNotExported':
-    "Left out: {count} records of numbers that a restore lost. They may be in use. To find out, run 'tranca sequence reconcile --settle' with all documents since the backup. Only if no invoice has them, add --lost.",
   'say.nothingToDeclare': "'{name}' has no gap that is still to be declared.",
   'say.exported': 'Declarations written: {count} ({folder}). Sign and send them, then: tranca sequence file',
   'say.attested': '{file}: written by this cluster at {at}, for {by}: sequence {name}. Not changed since.',

@@ -826,8 +826,6 @@ export const ptBr: Readonly<Record<TextKey, string>> = {
     'Removidas. {counter} ainda tem faixas: {count}. Para remover as de outra filial: --clear --site NOME.',
   'say.rangesCleared': '{counter} não tem mais faixas autorizadas: qualquer número pode ser emitido.',
   'say.filed': "Lacunas de '{name}' com a situação '{state}': {count}.",
-  'say.lostNotExported':
-    "Fora da exportação: {count} registros de números perdidos em uma restauração. Eles podem estar em uso. Para descobrir, execute 'tranca sequence reconcile --settle' com todos os documentos desde o backup. Só acrescente --lost se nenhuma nota os tiver.",
   'say.nothingToDeclare': "'{name}' não tem lacuna a inutilizar.",
   'say.exported':
     'Pedidos de inutilização gravados: {count} ({folder}). Assine e transmita, depois: tranca sequence file',

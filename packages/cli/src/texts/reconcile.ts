@@ -54,11 +54,9 @@ export const reconcileEn = {
     "Say once whether a sequence needs declarations, with 'tranca sequence configure NAME --declare-gaps yes' or no. Only with yes is their deadline watched.",
   'gaps.wereStored':
     '{from} to {to}: The ERP had stored documents with these numbers. Before you declare the numbers, check at the tax authority that none of the documents was authorized.',
-  'gaps.documentsDiffer':
-    'The last comparison with the documents found differences, so an invoice may have a number of these gaps. To correct the differences, repeat that comparison with the same files and with --settle.',
-  'gaps.exportAnyway': 'Export anyway?',
-  'gaps.exportedInDoubt':
-    'Declarations written: {count} ({folder}). Do not send them yet. If an invoice has one of their numbers, delete the files, and run this before you correct the differences:\n  tranca sequence file {name:arg} {ids:arg} --state reopened -n {namespace:arg}',
+  'gaps.withheld': 'Not exported: {text}',
+  'gaps.settleFirst':
+    'To correct the numbers, give the documents to this command:\n  tranca sequence reconcile {name:arg} FILES --settle -n {namespace:arg}',
   'gaps.omittedScope':
     'Other counters of this sequence have gaps. Give both --company and --branch. This command lists all gaps:\n  tranca sequence gaps {name:arg} -n {namespace:arg}',
   'settle.changed': 'These steps are left. Repeat the command for them:',
@@ -112,6 +110,7 @@ export const reconcileEn = {
   'reconcile.is.rejected': 'invoice rejected',
   'reconcile.is.unanswered': 'invoice without an answer',
   'reconcile.is.conflict': 'on a document, but voided',
+  'reconcile.is.contingency': 'contingency, not authorized',
   'reconcile.is.recorded': 'now recorded as voided',
   'reconcile.is.doubtUsed': 'in doubt, on a document',
   'reconcile.is.doubtUnused': 'in doubt, no document',
@@ -120,7 +119,7 @@ export const reconcileEn = {
   'reconcile.is.confirm': 'now confirmed',
   'reconcile.is.rollback': 'now given back',
   'reconcile.do.twice':
-    'On two documents: cancel one of them in the ERP, or give it a new number. Then find the program that stored it.',
+    'On two documents: cancel one of them and add its cancellation to the invoice files, or give it a new number. Then find the program that stored it.',
   'reconcile.do.lost':
     'Confirmed, no document: first check that the query has all databases, and also canceled documents. If so, the number is lost.',
   'reconcile.do.free':
@@ -138,6 +137,8 @@ export const reconcileEn = {
     "Invoice without an answer: look it up at the tax authority. If it is authorized, add the authority's answer to the files. If not, send the invoice, or declare the number as unused.",
   'reconcile.do.conflict':
     'On a document, but voided: ask the tax authority which of the two is valid, and remove the other from the list.',
+  'reconcile.do.contingency':
+    "Contingency, not authorized: correct the invoice, and send it with the same number, which must not be voided. Then add the authority's answer to the files.",
   'reconcile.declare': 'If an invoice will never be sent, this makes its number a gap to declare:',
   'reconcile.compareAgain': "Then compare again, so that 'tranca doctor' stops reporting those numbers:",
   'reconcile.givenTwice': 'The file {file} was given twice. It is read only once.',
@@ -145,7 +146,6 @@ export const reconcileEn = {
     'The file {file} has the same content as {original}, so each of its numbers counts twice. If it is only a copy, leave it out, and cancel no document.',
   'reconcile.prompt.only': 'yes if this is right, or no to stop: ',
   'settle.prompt.onlyCounter': 'yes for this counter, or Enter for none: ',
-  'reconcile.declareReason': 'the invoice was never authorized',
   'reconcile.do.doubtUsed':
     'In doubt, on a document: --repair confirms it, unless the document was sent. For that one, ask its receiver.',
   'reconcile.do.doubtUnused':
@@ -167,9 +167,6 @@ export const reconcileEn = {
   'reconcile.closed': 'Not compared, because their periods are closed: {count}.',
   'reconcile.drafts': 'Rows without a number: {count}.',
   'reconcile.total': 'Documents: {documents}. Differences: {differences}.',
-  'stranded.periodEnded': 'number not used before its period ended',
-  'stranded.rangeEnded': 'number not used before its range ended',
-  'stranded.idle': 'number not used, and no later document took it',
   'stranded.advice':
     "No document will get the free numbers. Record them with 'tranca sequence declare'; '--export inutnfe' does that too.",
   'sequence.noZone':
@@ -235,11 +232,9 @@ export const reconcilePtBr: Readonly<Record<keyof typeof reconcileEn, string>> =
     "Informe uma vez se a sequência exige inutilização, com 'tranca sequence configure NOME --declare-gaps yes' ou no. Só com yes o prazo é acompanhado.",
   'gaps.wereStored':
     '{from} a {to}: O ERP tinha gravado documentos com estes números. Antes de inutilizar, confirme na Sefaz que nenhum deles foi autorizado.',
-  'gaps.documentsDiffer':
-    'A última comparação com os documentos encontrou diferenças, então uma nota pode ter um número destas lacunas. Para corrigir as diferenças, repita essa comparação com os mesmos arquivos e com --settle.',
-  'gaps.exportAnyway': 'Exportar mesmo assim?',
-  'gaps.exportedInDoubt':
-    'Pedidos de inutilização gravados: {count} ({folder}). Não os transmita ainda. Se uma nota tiver um dos seus números, apague os arquivos e execute isto antes de corrigir as diferenças:\n  tranca sequence file {name:arg} {ids:arg} --state reopened -n {namespace:arg}',
+  'gaps.withheld': 'Fora da exportação: {text}',
+  'gaps.settleFirst':
+    'Para acertar os números, informe os documentos a este comando:\n  tranca sequence reconcile {name:arg} ARQUIVOS --settle -n {namespace:arg}',
   'gaps.omittedScope':
     'Outros contadores desta sequência têm lacunas. Informe --company e também --branch. Este comando lista todas as lacunas:\n  tranca sequence gaps {name:arg} -n {namespace:arg}',
   'settle.changed': 'Restam estes passos. Repita o comando para aplicá-los:',
@@ -293,6 +288,7 @@ export const reconcilePtBr: Readonly<Record<keyof typeof reconcileEn, string>> =
   'reconcile.is.rejected': 'nota rejeitada',
   'reconcile.is.unanswered': 'nota sem resposta',
   'reconcile.is.conflict': 'em documento, mas inutilizado',
+  'reconcile.is.contingency': 'contingência, não autorizada',
   'reconcile.is.recorded': 'agora consta como inutilizado',
   'reconcile.is.doubtUsed': 'em dúvida, em documento',
   'reconcile.is.doubtUnused': 'em dúvida, sem documento',
@@ -301,7 +297,7 @@ export const reconcilePtBr: Readonly<Record<keyof typeof reconcileEn, string>> =
   'reconcile.is.confirm': 'agora confirmado',
   'reconcile.is.rollback': 'agora devolvido',
   'reconcile.do.twice':
-    'Em dois documentos: cancele um deles no ERP ou dê a ele um número novo. Depois, procure o programa que o gravou.',
+    'Em dois documentos: cancele um deles e junte o cancelamento aos arquivos das notas, ou dê a ele um número novo. Depois, procure o programa que o gravou.',
   'reconcile.do.lost':
     'Confirmado, sem documento: confira primeiro se a consulta inclui todos os bancos e também os documentos cancelados. Se sim, o número se perdeu.',
   'reconcile.do.free':
@@ -319,6 +315,8 @@ export const reconcilePtBr: Readonly<Record<keyof typeof reconcileEn, string>> =
     'Nota sem resposta: consulte-a na Sefaz. Se foi autorizada, junte a resposta da Sefaz aos arquivos. Se não, transmita a nota ou inutilize o número.',
   'reconcile.do.conflict':
     'Em documento, mas inutilizado: consulte na Sefaz qual dos dois vale e tire o outro da lista.',
+  'reconcile.do.contingency':
+    'Contingência, não autorizada: corrija a nota e transmita-a com o mesmo número, que não pode ser inutilizado. Depois, junte a resposta da Sefaz aos arquivos.',
   'reconcile.declare':
     'Se uma nota nunca será transmitida, isto transforma o número em lacuna, para inutilizar:',
   'reconcile.compareAgain':
@@ -328,7 +326,6 @@ export const reconcilePtBr: Readonly<Record<keyof typeof reconcileEn, string>> =
     'O arquivo {file} tem o mesmo conteúdo de {original}, por isso cada número dele conta duas vezes. Se for só uma cópia, deixe-o de fora e não cancele nenhum documento.',
   'reconcile.prompt.only': 'sim se estiver certo, ou não para parar: ',
   'settle.prompt.onlyCounter': 'sim para este contador, ou Enter para nenhum: ',
-  'reconcile.declareReason': 'a nota nunca foi autorizada',
   'reconcile.do.doubtUsed':
     'Em dúvida, em documento: --repair o confirma, a menos que o documento tenha sido enviado. Nesse caso, consulte o destinatário.',
   'reconcile.do.doubtUnused':
@@ -352,9 +349,6 @@ export const reconcilePtBr: Readonly<Record<keyof typeof reconcileEn, string>> =
   'reconcile.closed': 'Não comparados, porque seus períodos estão fechados: {count}.',
   'reconcile.drafts': 'Linhas sem número: {count}.',
   'reconcile.total': 'Documentos: {documents}. Diferenças: {differences}.',
-  'stranded.periodEnded': 'número não utilizado até o fim do período',
-  'stranded.rangeEnded': 'número não utilizado até o fim da faixa',
-  'stranded.idle': 'número não utilizado por nenhum documento posterior',
   'stranded.advice':
     "Nenhum documento receberá os números livres. Registre-os com 'tranca sequence declare'; '--export inutnfe' também faz isso.",
   'sequence.noZone':

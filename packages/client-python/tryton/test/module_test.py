@@ -124,7 +124,7 @@ class Sequences(unittest.TestCase):
         self.assertEqual(self.get(), ["4"])
         (gap,) = self.ask("sequence.gaps")["gaps"]
         self.assertEqual(
-            (gap["from"], gap["reason"]), ("0000000002", "out of order: the application has counted up to 0000000003")
+            (gap["from"], gap["reason"]), ("0000000002", "outOfOrderAfter: 0000000003")
         )
 
     def test_follows_a_changed_next_number(self) -> None:

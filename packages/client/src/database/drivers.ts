@@ -6,6 +6,7 @@ import { nestedTransaction, notInTransaction } from './mistakes.ts'
 import { withOracleLimit } from './oracle-limit.ts'
 import { countControlCommands, transactionStatusOf } from './pg-commands.ts'
 import { placeholder, runPrepared } from './prepared.ts'
+import { delayQueries } from './query-queue.ts'
 import { delayRelease, watchReleases } from './releases.ts'
 import { chainAfterDeadlock, closeConnection, rollBackMssql } from './rollback.ts'
 import { type Foreign, has } from './shape.ts'
@@ -232,10 +233,10 @@ function watchPg(pool: Foreign, client: Foreign): Partial<Connection> {
     takesScripts: isIdle,
     isInside: () => transactionStatusOf(client) === 'T',
     // The library may run a query on a pg client that is idle and outside a transaction, even if another caller has
-    // borrowed the client from the pool by now. That is safe because the query is queued before any statement of that
-    // caller.
+    // borrowed the client from the pool by now. That is safe because the statements of that caller wait for the query.
     isFree: () => isIdle() && transactionStatusOf(client) === 'I',
     keepUntil: (read) => delayRelease(pool, client, read),
+    delayQueries: (read) => delayQueries(client, read),
   }
 }
 

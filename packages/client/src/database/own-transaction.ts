@@ -198,7 +198,8 @@ export class OwnTransaction {
     const [connection, rows] = [this.#connection, numbers.map(rowOf)]
     const read = async (): Promise<Reservation[] | undefined> => {
       if (!connection.isFree!()) return undefined
-      const present = await table.presentOf(connection, rows)
+      const sent = table.presentOf(connection, rows)
+      const present = await (connection.delayQueries?.(sent) ?? sent)
       return numbers.filter((_, at) => present.includes(rows[at]!))
     }
     const earlier = reads.get(this.#handle)

@@ -41,6 +41,8 @@ export interface Connection {
    * connection earlier.
    */
   keepUntil?(read: Promise<unknown>): void
+  /** Delays the application's queries on this connection until the library's `read`, just sent, has finished. */
+  delayQueries?<T>(read: Promise<T>): Promise<T>
 }
 
 /**

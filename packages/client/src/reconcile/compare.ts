@@ -32,7 +32,8 @@ export interface CounterState {
 
 export interface Rules {
   readonly spec: Spec
-  readonly mustFile: boolean
+  /** Whether the sequence's gaps must be declared to the tax authority; undefined if nobody has configured that. */
+  readonly mustFile: boolean | undefined
   readonly from: string | undefined
   readonly to: string | undefined
   /** The cluster time at which the ERP's documents were read. */
@@ -62,9 +63,9 @@ export interface Compared {
 }
 
 /**
- * The limit on tolerated jumps of one counter (forward moves that skip numbers) over numbers that are on documents. A
- * migration from an old system needs one or two such jumps. More suggest that a second counter writes to the same
- * column, so those documents are then reported as differences.
+ * The limit on tolerated jumps of one counter (forward moves that skip numbers) over numbers that are on documents, in
+ * a sequence whose gaps are not declared. A migration from an old system needs one or two such jumps. More suggest that
+ * a second counter writes to the same column, so those documents are then reported as differences.
  */
 const JUMPS_OVER_DOCUMENTS_MAX = 2
 /** The owner name in the gap records that the cluster writes for numbers that were issued in emergency mode. */
@@ -108,7 +109,7 @@ export function isRecordedAsVoided(
 
 interface Visitor {
   onDocument?(value: string, state: NumberState): void
-  /** Called for each number that the ERP lists with a rejected, unanswered or offline invoice. */
+  /** Called for each number that the ERP lists with a rejected or unanswered invoice. */
   onUnsent?(value: string, state: NumberState): void
   /** Called for each range of consecutive numbers that the ERP's document list lacks. */
   onHole?(from: string, to: string, count: number): void
@@ -144,6 +145,7 @@ class Comparison {
     this.#findTwice()
     for (const value of this.#pile.conflicts ?? [])
       if (hasDocument(this.#pile, value)) this.#add('conflict', value)
+    for (const value of values) if (this.#stateOf(value) === 'contingency') this.#add('contingency', value)
     const voided: string[] = []
     let documents = 0
     for (const [at, value] of values.entries()) {
@@ -224,7 +226,7 @@ class Comparison {
     }
   }
 
-  /** Reports a number whose invoice is rejected or unanswered. An invoice that was issued offline is no fault. */
+  /** Reports a number whose invoice is rejected or unanswered. */
   #addUnsent(value: string, state: NumberState, gap?: Gap): void {
     const { finding } = meanings[state]
     if (finding !== undefined && this.#rules.spec.kind === 'gapless')
@@ -263,15 +265,12 @@ class Comparison {
       free: {
         onDocument: (value) => this.#add('free', value),
         onUnsent: (value, state) => {
-          if (meanings[state].ifFree === 'used') this.#add('free', value)
-          else if (meanings[state].ifFree === 'gap') this.#addUnsent(value, state)
+          if (meanings[state].ifFree === 'gap') this.#addUnsent(value, state)
         },
       },
       stranded: {
         onHole: (from, to, count) => this.#add('missing', from, to, count),
-        onUnsent: (value, state) => {
-          if (meanings[state].ifFree !== 'used') this.#add('missing', value)
-        },
+        onUnsent: (value) => this.#add('missing', value),
       },
       reserved: inFlight,
       inDoubt: inFlight,
@@ -282,7 +281,7 @@ class Comparison {
   }
 
   #checkGaps(range: Range): void {
-    const { mustFile, readMs, graceMs } = this.#rules
+    const { spec, mustFile = spec.kind === 'gapless', readMs, graceMs } = this.#rules
     const { gaps, elsewhere } = this.#state
     const jumps = gaps.filter(
       (gap) => gap.kind === 'jump' && gap.filing === undefined && this.#hasDocumentIn(gap),
@@ -294,10 +293,13 @@ class Comparison {
     }
     for (const gap of gaps.toSorted(byFrom)) {
       const state = gap.filing?.state
+      // A person may have given up a signed invoice, but nobody has decided about the numbers of a jump or a restore.
+      const isUndecided = state === undefined && gap.kind !== 'declared'
       const fault = (kind: 'inGap' | 'neverIssued'): Visitor => ({
         onDocument: (value, listed) => {
           if (kind === 'neverIssued') this.#add(kind, value)
-          else if (meanings[listed].takesGapBack) this.#add(kind, value, value, 1, { gap: gap.id })
+          else if (isUndecided || meanings[listed].takesGapBack)
+            this.#add(kind, value, value, 1, { gap: gap.id })
         },
       })
       let visitor = fault('inGap')
@@ -315,7 +317,7 @@ class Comparison {
         visitor = elsewhere.some(({ from, to }) => from <= gap.from && gap.to <= to)
           ? foreign
           : fault('neverIssued')
-      } else if (state === undefined && gap.kind === 'lost') visitor = foreign
+      } else if (state === undefined && gap.kind === 'lost' && !mustFile) visitor = foreign
       else if (state === undefined && gap.kind === 'jump' && !mustFile) {
         visitor = jumps.length > JUMPS_OVER_DOCUMENTS_MAX ? fault('neverIssued') : foreign
       }

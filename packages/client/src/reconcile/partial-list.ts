@@ -1,5 +1,6 @@
 import type { Fault, Rules } from './compare.ts'
 import { branchOf, ListedRanges } from './listed-range.ts'
+import { onDocumentsOf } from './on-documents.ts'
 import { clipped } from './ranges.ts'
 import type { Outcome } from './read-cluster.ts'
 import { type CounterResult, record } from './record.ts'
@@ -65,7 +66,7 @@ export async function recordRanges(
     const { scope } = own[0]!.counter
     const within = ranges.spanOf(scope)
     if (within === undefined) continue
-    const about = { name, company: scope.company, branch: scope.branch, within }
+    const about = { name, company: scope.company, branch: scope.branch, within, ...onDocumentsOf(own) }
     kept += await record(session, about, insideRanges(own, ranges))
   }
   return kept

@@ -28,7 +28,7 @@ export class StatusRows {
 
   add(value: string, status: TaxStatus): void {
     const before = this.#statuses.get(value)
-    if (before?.state === status.state && meanings[status.state].isDocument) this.#repeated.add(value)
+    if (before?.state === 'signed' && status.state === 'signed') this.#repeated.add(value)
     const wins =
       before === undefined ||
       numberStates.indexOf(status.state) < numberStates.indexOf(before.state) ||
@@ -50,7 +50,7 @@ export class StatusRows {
     }
     for (const [value, { state }] of statuses) {
       values.push(value)
-      if (meanings[state].isDocument && this.#repeated.has(value)) values.push(value)
+      if (state === 'signed' && this.#repeated.has(value)) values.push(value)
     }
     return { values: values.sort(), statuses, conflicts: conflicts.sort() }
   }

@@ -5,6 +5,7 @@ import { DOUBT_AGE_MS, hasLossSince, verdictOf } from './doubts.ts'
 import { quoted, ReconcileError } from './error.ts'
 import { endsWithCounters, hasGuessedState, type ListFit } from './list-fit.ts'
 import { MissingNumbers } from './missing-rows.ts'
+import { onDocumentsOf } from './on-documents.ts'
 import { chooseRanges, insideRanges, narrowed, recordRanges } from './partial-list.ts'
 import { hasDocument, positionOf, stateOf } from './pile.ts'
 import { END, single, without } from './ranges.ts'
@@ -29,7 +30,7 @@ import { VoidedNumbers } from './voided.ts'
 
 const GRACE_MS = 5_000
 const LISTED_MAX = 10_000
-const AUTHOR = { owner: REPAIR_OWNER, reason: 'on no document in a reconciliation' }
+const AUTHOR = { owner: REPAIR_OWNER, reason: 'foundOnNoDocument' }
 
 /**
  * If the cluster refuses to record a voided number as a gap with this code, `--repair` skips the number
@@ -100,7 +101,7 @@ export async function reconcileIfFitting(
   if ((from ?? to) !== undefined && sorter.piles.size > 1)
     throw new ReconcileError('range', { value: sorter.piles.size })
 
-  const mustFile = counters.some((counter) => counter.mustFile === true)
+  const mustFile = counters[0]?.mustFile
   const isEarlier = earlierThan(counters)
   const rulesOf = (scope: Scope): Rules => ({
     spec,
@@ -155,7 +156,7 @@ export async function reconcileIfFitting(
     options.forget === true
       ? undefined
       : spanCompared({ ...options, from, to }, compared[0]?.scope.period ?? '')
-  const about = { name, ...sorter.asked, ...(within && { within }) }
+  const about = { name, ...sorter.asked, ...(within && { within }), ...onDocumentsOf(results) }
   const store = () => {
     if (partial === undefined) return record(session, about, results)
     if (options.forget === true) return record(session, about, insideRanges(results, partial.ranges))

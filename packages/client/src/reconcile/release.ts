@@ -8,7 +8,7 @@ import { reportDocumented } from './missing-rows.ts'
 import { overlap, valueBefore, without } from './ranges.ts'
 import { REPAIR_OWNER, type Requester, type Scope } from './types.ts'
 
-const USED_REASON = 'used, not a gap: found on a document by a reconciliation'
+const USED_REASON = 'foundOnDocument'
 /**
  * The refusal codes for which a repair is skipped without an error. They mean that another client has changed the
  * number meanwhile, or that the number needs the hash of its document.

@@ -9,9 +9,11 @@ import { copyOf } from './memory.ts'
  * - `rejected`: nothing, because it has rejected the invoice.
  * - `unanswered`: unknown, because the invoice is signed but has no answer.
  * - `offline`: nothing yet. The invoice was issued offline, and its time for sending has not ended.
+ * - `contingency`: no authorization, although the invoice was issued offline or with an EPEC. It is rejected or overdue.
  * - `signed`: unknown, because the ERP keeps signed invoices without any answers.
  */
-export type NumberState = 'document' | 'voided' | 'rejected' | 'unanswered' | 'offline' | 'signed'
+export type NumberState =
+  'document' | 'voided' | 'rejected' | 'unanswered' | 'offline' | 'contingency' | 'signed'
 
 /**
  * How a comparison treats a number that has a certain state at the tax authority, such as `voided`. In every state,
@@ -40,9 +42,11 @@ export interface Meaning {
 /** The meaning of each state. If several rows have the same number, the state that comes first here wins. */
 export const meanings: Readonly<Record<NumberState, Meaning>> = {
   document: { isDocument: true, takesGapBack: true, ifFree: 'used' },
+  // An invoice from contingency has left the company, and the law forbids voiding its number.
+  contingency: { isDocument: true, takesGapBack: true, ifFree: 'used' },
+  offline: { isDocument: true, takesGapBack: true, ifFree: 'used' },
   voided: { isDocument: false, takesGapBack: false, ifFree: 'gap', finding: 'voided' },
   signed: { isDocument: true, takesGapBack: false, ifFree: 'used' },
-  offline: { isDocument: false, takesGapBack: false, ifFree: 'used' },
   unanswered: { isDocument: false, takesGapBack: false, ifFree: 'gap', finding: 'unanswered' },
   rejected: { isDocument: false, takesGapBack: false, ifFree: 'reissued', finding: 'rejected' },
 }

@@ -133,6 +133,7 @@ export const differenceKinds = [
   'rejected',
   'unanswered',
   'conflict',
+  'contingency',
 ] as const
 
 /** A range of consecutive numbers of one counter that differ from the ERP's documents in the same way. */
@@ -150,6 +151,7 @@ export interface Difference {
    * - `voided`: the tax authority has voided the number, and the sequence does not have it as a gap.
    * - `rejected`, `unanswered`: the number is in no gap to declare, and its invoice is not authorized.
    * - `conflict`: the number is on a document, and is also voided.
+   * - `contingency`: the invoice was issued in contingency, and is rejected or overdue. It must be corrected and sent.
    */
   readonly kind: (typeof differenceKinds)[number]
   readonly scope: Scope
@@ -228,7 +230,7 @@ export interface ComparedCounter {
   readonly inFlight: number
   /**
    * How many documents have a number that this counter did not issue, for an accepted reason. For example, the number
-   * is from before the counter began, or a jump skipped it.
+   * is from before the counter began, or a jump skipped it in a sequence whose gaps are not declared.
    */
   readonly foreign: number
 }

@@ -12,7 +12,7 @@ export interface VoidedRange extends Range {
   readonly protocol?: string
 }
 
-const REASON = 'voided at the tax authority'
+const REASON = 'voidedAtAuthority'
 
 /**
  * Records the numbers of one counter that the tax authority has voided as gaps (unused numbers). A gap gets the state

@@ -236,7 +236,7 @@ await t.test('lost numbers are declared, exported and reported', async (t) => {
   const declare = `tranca sequence declare ${counter} 7 9 --reason 'lost in a failover of the database'`
   t.match(shell(declare).said, /add --lost/)
   succeed(`${declare} --lost`)
-  const issuer = '--uf 35 --cnpj 12.345.678/0001-95 --series 1'
+  const issuer = '--uf 35 --cnpj 12.345.678/0001-95 --model 55 --series 1'
   t.match(
     succeed(`tranca sequence gaps ${counter} --export inutnfe ${issuer}`),
     '<nNFIni>7</nNFIni><nNFFin>9</nNFFin>',

@@ -17,7 +17,7 @@ export type Scope = RequestOf<'sequence.next'>['scope']
  * A record of numbers that a sequence has left out. The record's id is omitted, because the key of its row contains the
  * id.
  */
-export type GapRecord = Omit<ResultOf<'sequence.gaps'>['gaps'][number], 'id'>
+export type GapRecord = Omit<ResultOf<'sequence.gaps'>['gaps'][number], 'id' | 'withheld'>
 
 export type LicenseRule = RequestOf<'license.rules'>['rules'][number]
 export type RuleKind = LicenseRule['kind']

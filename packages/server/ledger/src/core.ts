@@ -35,6 +35,8 @@ export type Loss = {
   /** The log index of the last entry in the restored state. */
   readonly index: number
   readonly wallMs: number
+  /** A wall-clock time that is not later than the first lost entry. It is absent below `GAP_RULES_LEVEL`. */
+  readonly sinceMs?: number
   /** The name of the administrator who restored the cluster. Empty if the cluster detected the loss itself. */
   readonly by: string
   /**

@@ -15,6 +15,7 @@ import {
   hardlockVerifier,
 } from './hardlock/duties.ts'
 import { historyNoted, historySent, historyWritten, incidentChanged, sessionNamed } from './history/duties.ts'
+import { GAP_RULES_LEVEL } from './levels.ts'
 import {
   licenseCalendar,
   licenseNotValidated,
@@ -42,6 +43,7 @@ import { clusterCutOff, noteInterruption } from './recovery/interruptions.ts'
 import { marksBegun, noteTerm } from './recovery/lineage.ts'
 import { clusterSetBack } from './recovery/set-back.ts'
 import { DONE } from './result.ts'
+import { convertGapReasons } from './sequence/gap-reasons.ts'
 import { sessionExpire } from './session/expire.ts'
 
 /** Applies the command with which a leader begins its Raft term. The ledger stores the term of that log entry. */
@@ -56,8 +58,10 @@ const leaderStart: Duty<'leader.start'> = ({ core }, { nonce, isRestart }) => {
 /**
  * Raises the cluster's feature level once all members support the new level, and adapts the stored state to that level.
  */
-const levelRaised: Duty<'level.raised'> = ({ core, hardlocks }, { level }) => {
+const levelRaised: Duty<'level.raised'> = (state, { level }) => {
+  const { core, hardlocks } = state
   if (level > core.level) {
+    if (core.level < GAP_RULES_LEVEL && level >= GAP_RULES_LEVEL) convertGapReasons(state)
     core.level = level
     hardlocks.followLevel()
   }

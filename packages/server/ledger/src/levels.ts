@@ -24,3 +24,9 @@ export const NUMBER_GUARDS_LEVEL = 10
  * then has `sessions`, and an administrator can accept a database before it shares a counter.
  */
 export const SECOND_DATABASE_LEVEL = 10
+
+/**
+ * From this feature level on, Tranca's own reasons for gaps are stored as codes, a gap that may contain a document cannot
+ * be exported, the gaps of a restore get the date of its backup, and `replace` also declares the numbers of a jump.
+ */
+export const GAP_RULES_LEVEL = 10

@@ -76,6 +76,7 @@ const coreShape = rowOf({
     record({
       index: count,
       wallMs: ms,
+      sinceMs: optional(ms),
       by: text,
       accepted: list(text),
       setBack: optional(record({ proof: text, witness: text })),

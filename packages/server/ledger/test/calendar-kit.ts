@@ -39,8 +39,8 @@ export class Books {
     return String(value)
   }
 
-  restore(): void {
-    const { ledger, term, wallMs } = this.world
+  restore(wallMs = this.world.wallMs): void {
+    const { ledger, term } = this.world
     const members = [{ id: 1, name: 'n1', peer: '127.0.0.1:5556', client: '127.0.0.1:5555' }]
     const incarnation = nextIncarnation(ledger.incarnation, 'beef')
     const state = restored([...ledger.rows()], {

@@ -40,6 +40,7 @@ t.test('a gap keeps the date of its hole, and stays overdue until it is filed', 
       take(first)
       books.on('2027-01-12')
       for (const step of later) take(step)
+      if (later.includes('restore')) granted(books.do('sequence.set', { scope, value: '000002' }))
       const { id, recordedMs = 0 } = books.gaps()[0]!
       const overdue = ['exported', 'filed', 'reopened'].map((state) => {
         granted(books.do('sequence.file', { gaps: [id], state, protocol: '', code: '' }))
@@ -88,4 +89,24 @@ t.test('a number in doubt does not change the date of a lost document', async (t
   books.do('sequence.depart', { value: '000002', document: 'transactionLost' })
   books.on('2027-01-03').do('sequence.declareLost', FIRST)
   t.strictSame(dates(books), ['1..1 2026-12-31'])
+})
+
+t.test('the numbers that a restore has lost are never dated after their backup', async (t) => {
+  for (const [level, restores, day] of [
+    [undefined, 1, '2026-12-31'],
+    [undefined, 2, '2026-12-31'],
+    [9, 1, '2027-01-12'],
+  ] as const) {
+    const books = new Books({ reset: 'never' }, level)
+    books.draw()
+    for (let count = 0; count < restores; count += 1) books.restore(Date.parse('2027-01-12T15:00Z') + count)
+    granted(books.on('2027-01-13').do('sequence.ensureAtLeast', { value: '000003' }))
+    t.strictSame(dates(books), [`2..3 ${day}`], `level ${level}, ${restores} restores`)
+  }
+  const books = new Books({ reset: 'never' }, 9)
+  books.draw()
+  books.restore(Date.parse('2027-01-12T15:00Z'))
+  books.on('2027-01-13').world.raise()
+  granted(books.do('sequence.set', { value: '000003' }))
+  t.strictSame(dates(books), ['2..3 2026-12-31'], 'a backup from before the upgrade')
 })

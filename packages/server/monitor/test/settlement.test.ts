@@ -141,7 +141,8 @@ await t.test('only the number without a document is declared', async (t) => {
     series: 1,
   }
   t.equal((await viewer('declarations', body)).status, 403)
-  const { 0: file, 1: second } = await keyUser('declarations', body)
+  t.equal((await keyUser('declarations', { ...body, model: undefined })).status, 400, 'the model is needed')
+  const { 0: file, 1: second } = (await keyUser('declarations', body)).files
   t.match(file.xml, '<nNFIni>4</nNFIni><nNFFin>4</nNFFin><xJust>Numeração não utilizada ')
   t.equal(second, undefined)
 })

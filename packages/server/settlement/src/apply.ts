@@ -1,5 +1,6 @@
 import type { Requester } from '@tranca/client/internal'
 import { type Author, passing, readDatabases } from '@tranca/client/internal'
+import type { GapReasonCode } from '@tranca/protocol/internal'
 import { applyToCounter } from './apply-counter.ts'
 import { listCountersOf } from './counter-keys.ts'
 import { gatherFacts } from './gather.ts'
@@ -18,16 +19,10 @@ export interface Applied {
   readonly after: SettlementPlan
 }
 
-const REASON = 'settled by a reconciliation'
+const REASON = 'settledByComparison' satisfies GapReasonCode
 /** The minimum and maximum length that the tax authority accepts for the reason of a gap. */
 const REASON_LENGTH = { min: 15, max: 255 }
 const COUNTERS_AT_ONCE = 50
-/**
- * The notes of a correction plan that are still shown after the plan was executed. They say that a database was reset
- * to older data, or that a new gap comes from a restore. Planning again would not find them, because the corrections
- * remove the evidence.
- */
-const LASTING_NOTES: ReadonlySet<string> = new Set(['mayHaveLost', 'datedByRestore'])
 
 /**
  * Executes a plan that corrects the numbers of a namespace, after a person has seen the plan. The ERP may have worked
@@ -75,9 +70,10 @@ export async function applySettlement(
   const skipped = plan.steps.filter((step) => !taken.has(JSON.stringify(step)))
   const isPartRecorded = done.some((step) => step.code === 'record' && step.within !== undefined)
   const after = planSettlement({ ...(await gatherFacts(session, shown.facts)), isPartRecorded }, answers)
+  // Keep the notes that a database went back in time. The corrections remove the evidence, so the new plan lacks them.
   const notes = [
-    ...plan.notes.filter(({ code }) => LASTING_NOTES.has(code)),
-    ...after.notes.filter(({ code }) => !LASTING_NOTES.has(code)),
+    ...plan.notes.filter(({ code }) => code === 'mayHaveLost'),
+    ...after.notes.filter(({ code }) => code !== 'mayHaveLost'),
   ]
   return { done, skipped, after: { ...after, notes } }
 }
@@ -109,13 +105,14 @@ async function applyFinalStep(
   author: Author,
 ): Promise<boolean> {
   if (step.code === 'record') {
-    const { name, scope, documents, count: differences, within } = step
+    const { name, scope, documents, count: differences, within, onDocuments } = step
     const about = { company: scope.company, branch: scope.branch }
     await session.request({
       op: 'sequence.reconciled',
       name,
       ...about,
       ...(within && { within }),
+      ...(onDocuments && { onDocuments }),
       results: [{ ...about, documents, differences, inFlight: 0, ...(within && { span: within }) }],
     })
   } else if (step.code === 'acceptDatabase') {

@@ -1,4 +1,4 @@
-import type { Database, Range, Span } from '@tranca/client/internal'
+import type { Database, Differing, Range, Span } from '@tranca/client/internal'
 import { branchKeyOf, type CounterName, isSelected, keyOf, labelOf } from './names.ts'
 import type {
   Answers,
@@ -68,6 +68,8 @@ export class Draft {
    * the count that `tranca doctor` reports now, and `count` is the count that remains after the plan's steps.
    */
   readonly results = new Map<string, CounterName & { recorded: number; count: number; documents: number }>()
+  /** The differences that remain after the plan's steps, by `branchKeyOf`. */
+  readonly unresolved = new Map<string, Differing[]>()
   readonly #answers: Answers
 
   constructor(facts: SettlementFacts, answers: Answers) {

@@ -69,7 +69,7 @@ export async function gatherFacts(
     const { committed, ...state } = await readCounter(session, { name, scope }, base)
     return {
       ...state,
-      mustFile: byKey.get(key)?.mustFile === true,
+      mustFile: byKey.get(key)?.mustFile,
       isKnown: knownKeys.has(key) || state.last !== undefined,
       isEarlier: earlier.get(name)?.(scope) === true,
       hasIdleNumbers: hasIdleNumbers(byKey.get(key)),

@@ -1,21 +1,14 @@
-import type { Gap } from '@tranca/client/internal'
-import { ALL, clipped, END, joined, overlap, without } from '@tranca/client/internal'
+import { clipped, END, joined, without } from '@tranca/client/internal'
 import { type Coverage, causeOf, coverageOf } from './check-list.ts'
 import type { CounterView } from './counter-view.ts'
 import type { Draft } from './draft.ts'
 import { branchKeyOf, keyOf } from './names.ts'
 import { planDoubts } from './plan-doubts.ts'
-import { type Move, type Neighbors, planLast } from './plan-last.ts'
-import { freeToDeclare, planVoided, reportUnsent, wronglyUsed } from './plan-states.ts'
+import { findInGaps, planGaps } from './plan-gaps.ts'
+import { type Neighbors, planLast } from './plan-last.ts'
+import { freeToDeclare, planVoided, reportUnsent } from './plan-states.ts'
 import type { Step } from './types.ts'
 import { reportUnresolved } from './unresolved.ts'
-
-/**
- * The reason in a gap record that the cluster writes when a client reports a committed number that the cluster lost in
- * a restore. If the counter has already resumed, it jumps past that number, and the skipped numbers get this gap
- * record.
- */
-const CLAIMED = 'committedByClient'
 
 /**
  * Adds the correction steps for one counter to the plan. The step that lets a held counter (one stopped after a
@@ -27,6 +20,7 @@ export function planCounter(
   neighbors: Neighbors & { readonly listed: readonly CounterView[] },
 ): void {
   reportUnsent(draft, view)
+  const inGaps = findInGaps(draft, view)
   const coverage = view.isListed ? coverageOf(draft, view, neighbors.listed) : undefined
   const move = planLast(draft, view, neighbors)
   planDoubts(draft, view, coverage)
@@ -35,7 +29,7 @@ export function planCounter(
   add(draft, view.lines('gapFree', freeToDeclare(draft, view)))
   add(draft, move.before)
   planVoided(draft, view, move)
-  if (!move.staysHeld) planUnknown(draft, view, move, coverage)
+  add(draft, planGaps(draft, view, { move, coverage, inGaps }))
   if (coverage === undefined) {
     draft.open.push(...view.summary('lost', view.lacked))
     if (view.facts.hasIdleNumbers) draft.open.push({ code: 'idle', ...view.about })
@@ -49,48 +43,6 @@ export function planCounter(
 
 function add({ steps }: Draft, more: readonly Step[]): void {
   for (const step of more) steps.push(step)
-}
-
-/**
- * Plans the steps for the numbers that may have been issued between the cluster's backup and the restore from that
- * backup. A row in `tranca_numbers` or a document proves that a number is used. Only a complete document list proves
- * that a number is unused; such a number becomes a gap.
- */
-function planUnknown(
-  draft: Draft,
-  view: CounterView,
-  { skipped }: Move,
-  coverage: Coverage | undefined,
-): void {
-  const { facts, digits, rows } = view
-  if (facts.spec.kind === 'fast') return
-  const lostInRestore = [...view.unknown, ...(facts.isHeld ? skipped : [])]
-  const unknown = without([...lostInRestore, ...wronglyUsed(view)], view.faults('voided'), digits)
-  const jumps = [
-    ...facts.gaps.filter(
-      ({ kind, reason, filing }) =>
-        (reason === CLAIMED || (facts.file && kind === 'jump')) && filing === undefined,
-    ),
-    ...skipped,
-  ]
-  // Find the numbers that do not count as used even if they have a row in the ERP's table `tranca_numbers`. Such a row
-  // shows only that the ERP has stored an invoice, and not that the tax authority has it.
-  const disproved = [...(coverage?.gone ?? []), ...view.numbersWith(({ finding }) => finding !== undefined)]
-  const inTables = without(overlap([...unknown, ...jumps], rows, digits), disproved, digits)
-  const used = [...view.onDocuments([...unknown, ...jumps]), ...inTables]
-  add(draft, view.lines('used', without(used, view.faults('inGap'), digits)))
-  const offline = view.numbersWith(({ isDocument, ifFree }) => !isDocument && ifFree === 'used')
-  draft.open.push(...view.summary('offline', without(overlap(unknown, offline, digits), used, digits)))
-  const unused = clipped(without(unknown, [...used, ...offline], digits), coverage ?? ALL)
-  if (draft.facts.documents?.isInvoices || draft.ranges.has(keyOf(facts)))
-    draft.open.push(...view.summary('unknownUse', without(unknown, [...used, ...offline, ...unused], digits)))
-  if (coverage === undefined || draft.answerTo('complete') === 'no')
-    draft.open.push(...view.summary('unknownUse', unused))
-  else if (unused.length > 0) {
-    draft.relyOnList(view.lines('noDocument', unused))
-    add(draft, view.lines('gap', without(unused, coverage.gone, digits)))
-    draft.notes.push(...view.summary('datedByRestore', overlap(unused, lostInRestore, digits)))
-  }
 }
 
 /** Plans the steps for confirmed numbers that have no row in the table `tranca_numbers`, or no document. */
@@ -132,34 +84,7 @@ function planMissing(
 }
 
 function planDifferences(draft: Draft, view: CounterView): void {
-  const { facts, digits, compared, about } = view
-  const inGaps = [
-    ...view.faults('inGap'),
-    ...view.faults('neverIssued').filter(({ to }) => to <= (facts.last ?? '')),
-  ]
-  const open = facts.gaps.filter(isOpen)
-  const used = inGaps.length === 0 ? [] : overlap(view.onDocuments(open), inGaps, digits)
-  // The numbers that are on documents although an earlier correction declared them as lost with a database's data.
-  // Before they are marked as used again, the user must confirm that the document list is current, because a list from
-  // before the loss would still show the lost documents.
-  const declared = overlap(
-    used,
-    open.filter(({ kind }) => kind === 'declared'),
-    digits,
-  )
-  if (declared.length > 0) draft.relyOnList(view.lines('onDocument', declared))
-  add(draft, view.lines('used', used))
-  reportUnresolved(draft, view, 'declared', without(view.faults('inGap'), used, digits))
-  reportUnresolved(
-    draft,
-    view,
-    'notOurs',
-    without(
-      inGaps.filter(({ kind }) => kind === 'neverIssued'),
-      used,
-      digits,
-    ),
-  )
+  const { facts, compared, about } = view
   const twice = view.faults('twice')
   // True if the duplicate numbers may exist only because the user has supplied document lists from both a database and
   // its copy. Such lists share their oldest documents, so the duplicates begin at the first number.
@@ -174,12 +99,4 @@ function planDifferences(draft: Draft, view: CounterView): void {
   ).length
   if (count > 0 && compared!.inFlight > 0)
     draft.notes.push({ code: 'tooNew', ...about, count: compared!.inFlight })
-}
-
-/**
- * Returns true if the gap record can still be marked as used: it was never filed with the tax authority, or its filing
- * was rejected or reopened. Gaps of unauthorized numbers are excluded.
- */
-function isOpen({ kind, filing }: Gap): boolean {
-  return kind !== 'unauthorized' && [undefined, 'rejected', 'reopened'].includes(filing?.state)
 }

@@ -1,4 +1,5 @@
 import type { Database } from '@tranca/client/internal'
+import { onDocumentsOf } from '@tranca/client/internal'
 import { counterKey } from '@tranca/protocol'
 import type { CounterView } from './counter-view.ts'
 import type { Draft } from './draft.ts'
@@ -127,8 +128,10 @@ export function planResults(draft: Draft): void {
     const within = keepsEarlier ? draft.spans.get(key) : undefined
     if (!list?.sequences.has(name) || (keepsEarlier && (within === undefined || isPartRecorded))) {
       if (recorded > count) draft.open.push(differs)
-    } else if (count !== recorded || (draft.compared.has(key) && !current.has(key)))
-      draft.steps.push({ code: 'record', name, scope, count, documents, ...(within && { within }) })
+    } else if (count !== recorded || (draft.compared.has(key) && !current.has(key))) {
+      const found = onDocumentsOf(draft.unresolved.get(key) ?? [])
+      draft.steps.push({ code: 'record', name, scope, count, documents, ...(within && { within }), ...found })
+    }
   }
 }
 

@@ -55,5 +55,6 @@ export function reportUnsent(draft: Draft, view: CounterView): void {
   const planned = [...freeToDeclare(draft, view), ...wronglyUsed(view)]
   for (const kind of ['rejected', 'unanswered'] as const)
     reportUnresolved(draft, view, kind, without(view.faults(kind), planned, view.digits))
-  reportUnresolved(draft, view, 'conflict', view.faults('conflict'))
+  for (const kind of ['contingency', 'conflict'] as const)
+    reportUnresolved(draft, view, kind, view.faults(kind))
 }

@@ -5,6 +5,7 @@ import type {
   Database,
   Doubt,
   ListPart,
+  onDocumentsOf,
   Range,
   ReconcileOptions,
   Scope,
@@ -89,7 +90,7 @@ export interface CounterFacts extends CounterState {
   readonly name: string
   readonly scope: Scope
   readonly spec: Spec
-  readonly mustFile: boolean
+  readonly mustFile: boolean | undefined
   readonly isHeld: boolean
   /**
    * True if the counter exists in the cluster, a program has requested a number from it, or a client has reported it.
@@ -193,6 +194,7 @@ export type Step = Line &
         readonly count: number
         readonly documents: number
         readonly within?: Span
+        readonly onDocuments?: ReturnType<typeof onDocumentsOf>['onDocuments']
       })
     | (OfCounter & { readonly code: 'expect'; readonly value: string })
     | { readonly code: 'acceptDatabase'; readonly database: number }
@@ -250,7 +252,7 @@ export type OpenItem = Line<
   | 'notRead'
   | 'rejected'
   | 'unanswered'
-  | 'offline'
+  | 'contingency'
   | 'conflict'
 >
 
@@ -261,7 +263,6 @@ export type Note = Line<
   | 'notCompared'
   | 'expected'
   | 'mayHaveLost'
-  | 'datedByRestore'
   | 'noRows'
   | 'removed'
   | 'invoicesOnly'

@@ -87,3 +87,20 @@ t.test('a state is named by its letters or its code', async (t) => {
   for (const wrong of ['34', 'XX', '', '3.5e1x', 'constructor'])
     t.throws(() => stateCode(wrong), { code: 'invalid', rule: 'state' }, wrong)
 })
+
+t.test("Tranca's own reasons are declared in Portuguese, and a person's as they are", async (t) => {
+  const own = 'Numeração não utilizada por quebra de sequência no sistema emissor'
+  const cases: [GapSeen['kind'], string, string][] = [
+    ['declared', 'neverAuthorized', own],
+    ['declared', 'the invoice was never authorized', own],
+    ['declared', 'unusedInEmergency', own],
+    ['declared', 'settledByComparison: teste', `${own}: teste`],
+    ['expired', 'authorizationEnded: 2026-01-31', own],
+    ['jump', 'committedByClient', own],
+    ['lost', 'restoredFromIndex: 7: openBeforeRestore', own],
+    ['lost', 'restored from index 7: falha no disco do servidor', 'falha no disco do servidor'],
+    ['jump', 'numbers of the old system', 'numbers of the old system'],
+  ]
+  for (const [kind, stored, declared] of cases)
+    t.equal(declarationsOf([gap(1, 5, 5, { kind, reason: stored })], issuer, { max: 1 })[0]!.reason, declared)
+})

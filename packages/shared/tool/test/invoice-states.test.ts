@@ -98,11 +98,56 @@ await t.test('an invoice of contingency is offline until it is due', async (t) =
   ]
   for (const [file, due] of cases) {
     t.equal(await beside([file], Date.parse(due) - 1), '2 offline', due)
-    t.equal(await beside([file], Date.parse(due)), '2 unanswered', due)
+    t.equal(await beside([file], Date.parse(due)), '2 contingency', due)
   }
   const nowMs = Date.parse(friday)
   t.equal(await beside([invoice(2, { ...unsent, issuing: 6, issuedAt: friday })], nowMs), '2 unanswered')
-  t.equal(await beside([invoice(2, { status: 225, issuing: 9, issuedAt: friday })], nowMs), '2 rejected')
+  t.equal(await beside([invoice(2, { status: 225, issuing: 9, issuedAt: friday })], nowMs), '2 contingency')
+})
+
+await t.test('a number from contingency is used, whatever the authority has answered', async (t) => {
+  const epec = (status: number) => cancellation(2, { issuing: 4, event: 110140, status })
+  const rejected = (issuing: number, status = 225) => invoice(2, { issuing, status })
+  const cases: [string[], string][] = [
+    [[rejected(9)], '2 contingency'],
+    [[rejected(9, 206)], '2 contingency'],
+    [[rejected(9), voiding(2, 2, { protocol })], '2 contingency'],
+    [[rejected(5)], '2 contingency'],
+    [[rejected(4)], '2 contingency'],
+    [[epec(136), rejected(4, 467)], '2 contingency'],
+    [[epec(136), epec(225), rejected(4)], '2 contingency'],
+    [[epec(573), rejected(4)], '2 contingency'],
+    [[rejected(1, 691)], '2 contingency'],
+    [[rejected(1, 692)], '2 contingency'],
+    [[rejected(9), invoice(2, { issuing: 9 })], '2 document'],
+    [[epec(225), rejected(4, 468)], '2 rejected'],
+    [[rejected(4, 468), voiding(2, 2, { protocol })], `2 voided ${protocol}`],
+    [[rejected(6)], '2 rejected'],
+  ]
+  for (const [at, [files, row]] of cases.entries())
+    t.strictSame([await beside(files), await beside(files.toReversed())], [row, row], `case ${at}`)
+  t.equal(
+    await rowsOf([invoice(2, { model: 57, status: 691 })], { cnpj: OWN }),
+    '2 rejected',
+    'a code of CT-e',
+  )
+})
+
+await t.test('a registered cancellation leaves one of two documents with a number', async (t) => {
+  const both = [invoice(2), invoice(2, { issuing: 9 })]
+  const twice = '2 document, 2 document'
+  const cases: [string[], string][] = [
+    [[], twice],
+    [[cancellation(2, { event: 110112 })], '2 document'],
+    [[cancellation(2, { status: 155 })], '2 document'],
+    [[invoice(2, { status: 101 })], '2 document'],
+    [[cancellation(2), cancellation(2, { issuing: 9 })], '2 document'],
+    [[cancellation(2, { event: 110112, status: 501 })], twice],
+    [[cancellation(2, { event: 110110 })], twice],
+    [[invoice(2, { code: 2 }), cancellation(2, { code: 2 })], twice],
+  ]
+  for (const [at, [files, rows]] of cases.entries())
+    t.equal(await beside([...both, ...files]), rows, `case ${at}`)
 })
 
 await t.test('a series without any answer is signed', async (t) => {
@@ -116,7 +161,7 @@ await t.test('a series without any answer is signed', async (t) => {
   t.equal(await rowsOf([invoice(1), single], { series: '2' }), '9 unanswered')
   t.equal(await rowsOf([...signed, single], { series: '2' }), '9 signed')
   const overdue = [1, 2].map((number) => invoice(number, { ...unsent, issuing: 9 }))
-  t.equal(await rowsOf(overdue, { nowMs: Date.parse('2026-12-01') }), '1 unanswered, 2 unanswered')
+  t.equal(await rowsOf(overdue, { nowMs: Date.parse('2026-12-01') }), '1 contingency, 2 contingency')
 })
 
 await t.test('files that can only be those of one issuer need no question', async (t) => {

@@ -1,75 +1,23 @@
 // Tests how an invoice number's state at the tax authority, such as voided or rejected, affects three procedures: the
 // daily comparison of a counter with the ERP's documents (`reconcile`), the same with the option `repair`, and the
 // correction of a counter after the restore of a backup (settlement).
-import { type DocumentNumber, type NumberState, RefusedError, reconcile } from '@tranca/client'
+import { RefusedError, reconcile } from '@tranca/client'
 import type { Requester } from '@tranca/client/internal'
 import t from 'tap'
-import { Company, type Document, SURE } from './settlement-kit.ts'
-
-type Row = Document & Pick<DocumentNumber, 'taxState' | 'taxProtocol'>
-
-const ABOUT = { owner: 'u', name: 'nf', scope: { company: '01', branch: '', period: '' } }
-const REASON = 'declared by the clerk'
-const valueOfNumber = (number: number) => String(number).padStart(6, '0')
-
-/**
- * Returns the rows of a document list from a short notation, such as `1-3 4:rejected 5-6:voided:P1`. Each word is a
- * number or a range, with an optional tax state and protocol number.
- */
-function rows(words: string): Row[] {
-  return words.split(' ').flatMap((word) => {
-    const [range, taxState, taxProtocol] = word.split(':') as [string, NumberState?, string?]
-    const [from = 0, to = from] = range.split('-').map(Number)
-    return Array.from({ length: to - from + 1 }, (_, at) => {
-      const number = valueOfNumber(from + at)
-      return { sequence: 'nf', company: '01', period: '', database: undefined, number, taxState, taxProtocol }
-    })
-  })
-}
-
-const span = ({ from, to }: { from: string; to: string }) =>
-  from === to ? `${Number(from)}` : `${Number(from)}-${Number(to)}`
-
-async function proof(erp: Company, words: string, repair = false, session: Requester = erp.clerk) {
-  erp.pass(20_000)
-  const { differences } = await reconcile(session, 'nf', () => rows(words), { repair, graceMs: 0 })
-  return differences.map((one) => `${one.kind} ${span(one)}${one.isRepaired ? ' repaired' : ''}`)
-}
-
-const gapRecords = (erp: Company) => erp.send({ op: 'sequence.gaps', namespace: 'erp', name: 'nf' }).gaps
-
-const gaps = (erp: Company) =>
-  gapRecords(erp)
-    .toSorted((a, b) => a.from.localeCompare(b.from))
-    .map((gap) => `${span(gap)} ${gap.filing?.state ?? 'open'} ${gap.filing?.protocol ?? ''}`.trim())
-
-function declare(erp: Company, from: number, to: number, ...states: string[]): void {
-  const range = { from: valueOfNumber(from), to: valueOfNumber(to) }
-  erp.send({ op: 'sequence.declareLost', ...ABOUT, ...range, reason: REASON })
-  const ids = gapRecords(erp).map(({ id }) => id)
-  for (const state of states)
-    erp.send({ op: 'sequence.file', ...ABOUT, gaps: ids, state, protocol: state === 'accepted' ? 'P0' : '' })
-}
-
-/**
- * Returns a simulated company that has used the invoice numbers 1 and 2, after calling `more` on it for further setup.
- */
-function company(more: (erp: Company) => unknown): Company {
-  const erp = new Company()
-  erp.post('nf', 2)
-  more(erp)
-  return erp
-}
-
-const confirmed = (erp: Company) => erp.post('nf')
-const free = (erp: Company) => erp.reserve('nf').end('sequence.rollback')
-const inDoubt = (erp: Company) => erp.reserve('nf').end('sequence.depart', { document: 'transactionLost' })
-const inGap =
-  (...states: string[]) =>
-  (erp: Company) => {
-    confirmed(erp)
-    declare(erp, 3, 3, ...states)
-  }
+import { Company, SURE } from './settlement-kit.ts'
+import {
+  ABOUT,
+  company,
+  confirmed,
+  declare,
+  free,
+  gaps,
+  inDoubt,
+  inGap,
+  proof,
+  rows,
+  span,
+} from './settlement-rows.ts'
 
 const withoutAdministrator = (erp: Company): Requester => ({
   namespace: 'erp',
@@ -148,8 +96,8 @@ t.test('only a person lets a counter jump to a voided range further ahead', asyn
   const erp = company(() => {})
   const list = '1-2 5-6:voided:P1'
   t.strictSame(await proof(erp, list, true), ['voided 5-6'])
-  t.strictSame((await erp.settle(rows(list))).asks, ['ours'])
-  await erp.settle(rows(list), { ours: 'yes' })
+  t.strictSame((await erp.settle(rows(list))).asks, ['ours', 'complete'])
+  await erp.settle(rows(list), { ours: 'yes', complete: 'yes' })
   t.strictSame([gaps(erp), erp.post('nf')], [['3-4 open', '5-6 accepted P1'], 7])
 })
 
@@ -168,8 +116,8 @@ t.test('what a repair finds for the other states', async (t) => {
     // signed.
     [confirmed, 'rejected 3', 'unanswered 3', '', ''],
     [free, '', 'unanswered 3', 'free 3 repaired', 'free 3 repaired'],
-    [inGap(), '', '', '', ''],
-    [inGap('filed', 'accepted'), '', '', '', ''],
+    [inGap(), '', '', 'inGap 3 repaired', ''],
+    [inGap('filed', 'accepted'), '', '', 'inGap 3', ''],
     [inGap('used'), 'rejected 3', 'unanswered 3', '', ''],
     [() => {}, 'neverIssued 3', 'neverIssued 3', 'neverIssued 3', 'neverIssued 3'],
   ]
@@ -181,20 +129,23 @@ t.test('what a repair finds for the other states', async (t) => {
   }
 })
 
-t.test('only a document takes a gap back, and only it or a signed invoice ends a doubt', async (t) => {
-  for (const state of ['document', 'signed', 'offline', 'unanswered', 'rejected']) {
-    const list = `1-2 3:${state}`
-    const erp = company(inGap())
-    await erp.settle(rows(list), SURE)
-    t.strictSame(gaps(erp), state === 'document' ? [] : ['3 open'], state)
-    const doubting = company(inDoubt)
-    await proof(doubting, list, true)
-    t.equal(
-      doubting.send({ op: 'sequence.lookup', namespace: 'erp', ...ABOUT, value: '000003' }).state,
-      state === 'document' || state === 'signed' ? 'confirmed' : 'inDoubt',
-    )
-  }
-})
+t.test(
+  'only a document or an offline invoice takes a gap back, and a signed one also ends a doubt',
+  async (t) => {
+    for (const state of ['document', 'signed', 'offline', 'unanswered', 'rejected']) {
+      const list = `1-2 3:${state}`
+      const erp = company(inGap())
+      await erp.settle(rows(list), SURE)
+      t.strictSame(gaps(erp), state === 'document' || state === 'offline' ? [] : ['3 open'], state)
+      const doubting = company(inDoubt)
+      await proof(doubting, list, true)
+      t.equal(
+        doubting.send({ op: 'sequence.lookup', namespace: 'erp', ...ABOUT, value: '000003' }).state,
+        state === 'unanswered' || state === 'rejected' ? 'inDoubt' : 'confirmed',
+      )
+    }
+  },
+)
 
 t.test(
   'a settlement leaves a confirmed rejected invoice to a person, and corrects a false use',
@@ -217,8 +168,8 @@ t.test('after a restore, every state counts for the last number', async (t) => {
   erp.pass(1_000)
   restore()
   const list = rows('1-2 3:rejected 4:signed 5:offline 6:unanswered 7:voided:P1 8:rejected')
-  t.strictSame((await erp.settle(list, SURE)).left, ['offline nf 5-5'])
-  t.strictSame(gaps(erp), ['3 open', '4 used', '5 open', '6 open', '7 accepted P1', '8 open'])
+  t.strictSame((await erp.settle(list, SURE)).left, [])
+  t.strictSame(gaps(erp), ['3 open', '4-5 used', '6 open', '7 accepted P1', '8 open'])
   t.equal(erp.post('nf'), 9)
 })
 

@@ -18,7 +18,7 @@ export const isToFile = ({ mustFile, kind, filing }: Pick<Gap, 'mustFile' | 'kin
  * raises no alarm.
  */
 export const isOpenGap = (gap: Gap): boolean =>
-  isToFile({ ...gap, mustFile: gap.mustFile || (gap.kind === 'declared' && !gap.isExempt) })
+  isToFile({ ...gap, mustFile: gap.mustFile || (gap.kind === 'declared' && gap.withheld !== 'exempt') })
 
 /**
  * Returns the real state of a number that lies in a gap record. The cluster reports `gap` for all such numbers, even

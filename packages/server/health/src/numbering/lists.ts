@@ -17,8 +17,6 @@ export type Gap = Omit<GapRecord, 'kind'> & {
   readonly utcOffsetMinutes: number
   /** True if the gaps of this sequence must be declared to the tax authority. */
   readonly mustFile: boolean
-  /** True if a person has configured that the gaps of this sequence need no declaration to the tax authority. */
-  readonly isExempt?: boolean
 }
 
 /** The number of sequences whose gaps are requested concurrently. */
@@ -48,7 +46,6 @@ export async function* gapBatches(
       prefix: prefixOf(spec, scope),
       utcOffsetMinutes,
       mustFile: mustFile === true,
-      isExempt: mustFile === false,
     })
     const nobody = { name, kind: 'free', reason: '', session: 0, client: '', owner: '' } as const
     const found: Gap[] = []

@@ -68,6 +68,6 @@ function skipPastCommitted(state: State, session: Session, counter: Counter, val
   if (next === undefined || countBetween(next, value, spec.digits) > BigInt(jumpMax)) return
   const scope = scopeOf(counter)
   const request = { op: 'sequence.ensureAtLeast', owner: '', name: nameOf(sequence.key), scope } as const
-  jump(state.sequences, session, { ...request, value, reason: REASON }, placeOf(counter))
+  jump(state.sequences, session, { ...request, value, reason: REASON }, placeOf(counter), true)
   recordCounter(state, 'sequence.set', session, counter, { change: `${last} -> ${value}`, reason: REASON })
 }

@@ -30,6 +30,7 @@ export type Work =
       readonly isGone?: boolean
     }
   | { readonly kind: 'upgrade'; readonly after: string }
+  | { readonly kind: 'gapReasons'; readonly after: string }
   /**
    * A job that blocks all counters after a restore, namespace by namespace. The namespaces that sort before `namespace`
    * are finished.
@@ -99,12 +100,13 @@ export class Job implements Row {
 
 /**
  * Returns the namespaces whose counters a job works on, or undefined for all namespaces. The list is empty for a job
- * that releases the holdings of one session or owner, because that may run at any time.
+ * that may run at any time, such as one that releases the holdings of a session or owner.
  */
 function namespacesOf(work: Work): readonly string[] | undefined {
   switch (work.kind) {
     case 'endSession':
     case 'releaseNumbers':
+    case 'gapReasons':
       return []
     case 'copy':
       return [work.namespace, work.from]

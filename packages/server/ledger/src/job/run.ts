@@ -4,6 +4,7 @@ import { holdStep } from '../recovery/hold.ts'
 import { type Refusal, refuse } from '../result.ts'
 import { acceptStep } from '../sequence/accept.ts'
 import { copyStep } from '../sequence/copy.ts'
+import { gapReasonsStep } from '../sequence/gap-reasons.ts'
 import { upgradeStep } from '../sequence/upgrade.ts'
 import { endSessionStep, endSessionsStep } from '../session/give-up.ts'
 import { releaseNumbersStep } from '../session/release-owner.ts'
@@ -20,6 +21,7 @@ const steps: { readonly [K in Work['kind']]: Step<K> } = {
   endSessions: endSessionsStep,
   releaseNumbers: releaseNumbersStep,
   upgrade: upgradeStep,
+  gapReasons: gapReasonsStep,
   hold: holdStep,
   accept: acceptStep,
   copy: copyStep,

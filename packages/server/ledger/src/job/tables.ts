@@ -9,6 +9,7 @@ const shapes: { readonly [K in Work['kind']]: Shape<Omit<WorkOf<K>, 'kind'>> } =
   endSessions: rowOf({ upTo: count }),
   releaseNumbers: rowOf({ session: count, owner: text, upTo: count, isGone: optional(flag) }),
   upgrade: rowOf({ after: text }),
+  gapReasons: rowOf({ after: text }),
   hold: rowOf({ namespace: text, after: text, marked: text, index: count, by: text }),
   accept: rowOf({ prefix: text, after: text, index: count }),
   copy: rowOf({ namespace: text, after: text, from: text, database: count }),

@@ -2,6 +2,7 @@ import { blocksNewCounters, type Core, type Loss } from '../core.ts'
 import { resetSurveys } from '../database/survey.ts'
 import type { WorkOf } from '../job/jobs.ts'
 import type { Step } from '../job/step.ts'
+import { GAP_RULES_LEVEL } from '../levels.ts'
 import { byCodeUnits, nameKey, namespaceOf } from '../names.ts'
 import type { Duty } from '../operation.ts'
 import { DONE } from '../result.ts'
@@ -35,13 +36,25 @@ export const sequencesHeld: Duty<'sequences.held'> = (state, { servedMs }) => {
  */
 export function holdNumbers(state: State, { index, wallMs, by, setBack }: Omit<Loss, 'accepted'>): void {
   const { sequences, core } = state
-  core.loss = { index, wallMs, by, accepted: [], ...(setBack && { setBack }) }
+  const since = core.level >= GAP_RULES_LEVEL && { sinceMs: lostSinceMs(state, index) }
+  core.loss = { index, wallMs, ...since, by, accepted: [], ...(setBack && { setBack }) }
   resetSurveys(sequences, sequences.databases.all())
   const work: WorkOf<'hold'> = { kind: 'hold', namespace: '', after: '', marked: '', index, by }
   // If other jobs are queued, queue the whole work of holding (stopping) the counters behind them, because an earlier
   // job may still free numbers or release counters.
   const rest = core.jobs.queue.length > 0 ? work : holdStep(state, work)
   if (rest !== undefined) core.jobs.add(rest)
+}
+
+/**
+ * Returns the time at which the log entries after `index` began to be lost: when the cluster last stopped serving. An
+ * earlier loss counts too if it is the same one, or if counters are still held because of it.
+ */
+function lostSinceMs({ core, sequences }: State, index: number): number {
+  const { loss, lineage, wallMsBefore } = core
+  const earlierMs = loss?.index === index || sequences.held > 0 ? loss?.sinceMs : undefined
+  const stopMs = lineage?.service.interruptions.at(-1)?.stopMs
+  return Math.min(wallMsBefore, stopMs ?? wallMsBefore, earlierMs ?? wallMsBefore)
 }
 
 export const holdStep: Step<'hold'> = (state, work) => {
@@ -122,10 +135,12 @@ function holdSince(
   // index are still unknown.
   if (counter.heldFrom === 0) sequences.hold(counter, index)
   const namespace = namespaceOf(counter.key)
+  const { loss } = sequences.core
+  const sinceMs = index === loss?.index ? loss.sinceMs : undefined
   let count = 0
   for (const [from, to, numbers] of counter.free.takeAll()) {
     const reason = lostReason(counter.heldFrom, gapReasons.openBefore)
-    const gap = { from, to, numbers, kind: 'lost' as const, reason }
+    const gap = { from, to, numbers, kind: 'lost' as const, reason, sinceMs }
     sequences.recordGap(counter, gap, { id: 0, client: by, namespace }, 'restore')
     count += 1
     if (count === max) break

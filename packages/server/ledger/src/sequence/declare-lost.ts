@@ -1,5 +1,6 @@
 import { expect } from '@tranca/messages'
 import { type Range, Ranges } from '../database/ranges.ts'
+import { GAP_RULES_LEVEL } from '../levels.ts'
 import type { SessionCommand } from '../operation.ts'
 import { type Found, invalid } from '../result.ts'
 import type { State } from '../state.ts'
@@ -70,8 +71,8 @@ export const sequenceDeclareLost: SessionCommand<'sequence.declareLost', Looked>
 }
 
 /**
- * Declares the numbers of `range` as unused if they are in a gap record that left their use open (kind `lost`, not
- * filed) or marked them as used (filing state `used`). They get new gap records of the kind `declared`, with the date
+ * Declares the numbers of `range` as unused if they are in a gap record that left their use open (kind `lost` or `jump`,
+ * not filed) or marked them as used (filing state `used`). They get new gap records of the kind `declared`, with the date
  * of the old ones. Returns how many numbers were changed.
  */
 function redeclare(
@@ -84,7 +85,8 @@ function redeclare(
   let total = 0
   for (const gap of [...counter.gaps]) {
     const { filing, ...record } = gap.record
-    if (filing === undefined ? record.kind !== 'lost' : filing.state !== 'used') continue
+    const isOpen = record.kind === 'lost' || (record.kind === 'jump' && state.core.level >= GAP_RULES_LEVEL)
+    if (filing === undefined ? !isOpen : filing.state !== 'used') continue
     const [part] = new Ranges(digits, [record.from, record.to]).take(range)
     if (part === undefined) continue
     cutOut(state, counter, gap, part)

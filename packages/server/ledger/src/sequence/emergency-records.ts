@@ -1,3 +1,4 @@
+import { codedGapReason } from '@tranca/protocol/internal'
 import type { GapRecord } from '../contract.ts'
 import type { Session } from '../graph.ts'
 import type { State } from '../state.ts'
@@ -31,7 +32,7 @@ export interface Run {
  * cluster.
  */
 export function isUsedOnlyInEmergency({ record }: Gap): boolean {
-  return record.owner === EMERGENCY && record.reason === reasons.used
+  return record.owner === EMERGENCY && codedGapReason(record) === 'usedInEmergency'
 }
 
 /**

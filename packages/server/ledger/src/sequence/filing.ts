@@ -1,10 +1,13 @@
 import { expect } from '@tranca/messages'
-import type { RequestOf } from '@tranca/protocol'
+import type { RequestOf, ResultOf } from '@tranca/protocol'
+import type { GapRecord } from '../contract.ts'
+import { GAP_RULES_LEVEL } from '../levels.ts'
 import { isOwner, nameKey, OWNER_EXPECTED } from '../names.ts'
 import type { SessionCommand } from '../operation.ts'
 import { type Found, invalid, refuse } from '../result.ts'
 import { periodOf } from './period.ts'
-import type { Filing, Gap } from './sequence.ts'
+import { isOnDocument } from './reconciled.ts'
+import type { Counter, Filing, Gap } from './sequence.ts'
 import type { Sequences } from './sequences.ts'
 import { strandedOf } from './stranded.ts'
 
@@ -47,15 +50,21 @@ export const sequenceFile: SessionCommand<'sequence.file', Looked> = {
       return invalid('state', state, expect('anyOf', { options: Object.keys(allowedPreviousStates) }))
     if (state === 'accepted' && protocol === '') return invalid('protocol', protocol, expect('protocol'))
     if (state === 'rejected' && code === '') return invalid('code', code, expect('rejection'))
-    const found = new Map<number, Gap>()
-    for (const counter of sequence.counters.values()) for (const gap of counter.gaps) found.set(gap.id, gap)
+    const found = new Map<number, readonly [Counter, Gap]>()
+    for (const counter of sequence.counters.values())
+      for (const gap of counter.gaps) found.set(gap.id, [counter, gap])
     const gaps: Gap[] = []
     for (const id of ids) {
-      const gap = found.get(id)
-      if (gap === undefined) return invalid('gaps', id, expect('gapId', { name }))
+      const [counter, gap] = found.get(id) ?? []
+      if (counter === undefined || gap === undefined) return invalid('gaps', id, expect('gapId', { name }))
       const is = gap.record.filing?.state ?? ''
       if (!allowedPreviousStates[state].includes(is))
         return refuse('badFiling', { gap: id, is: is === '' ? 'open' : is, wanted: state })
+      if (state === 'exported' && sequences.core.level >= GAP_RULES_LEVEL) {
+        const { withheld } = withholding(sequences, counter, gap.record)
+        if (withheld === 'held' || withheld === 'document')
+          return invalid('gaps', id, expect('declarableGap'))
+      }
       gaps.push(gap)
     }
     return { ok: true, gaps }
@@ -82,6 +91,24 @@ export const sequenceFile: SessionCommand<'sequence.file', Looked> = {
     }
     return { ok: true, value: { count: gaps.length } }
   },
+}
+
+type Withheld = Pick<ResultOf<'sequence.gaps'>['gaps'][number], 'withheld'>
+
+/**
+ * Returns why undeclared numbers of a counter must not be offered or exported for a declaration, or an empty object if
+ * they may be. A declaration cannot be taken back.
+ */
+export function withholding(
+  sequences: Sequences,
+  counter: Counter,
+  gap: Pick<GapRecord, 'from' | 'to' | 'filing'> & { readonly kind?: GapRecord['kind'] },
+): Withheld {
+  const { spec, mustFile = spec.kind === 'gapless' } = counter.sequence
+  if (sequences.isHeldOrClaimed(counter)) return { withheld: 'held' }
+  if (isOnDocument(sequences, counter, gap)) return { withheld: 'document' }
+  if (!mustFile) return { withheld: 'exempt' }
+  return gap.kind === 'lost' && gap.filing === undefined ? { withheld: 'unknown' } : {}
 }
 
 export interface Unfiled {

@@ -1,4 +1,5 @@
 import type { Core } from '../core.ts'
+import { GAP_RULES_LEVEL } from '../levels.ts'
 import { type Authorization, withLocalRanges } from './authorized.ts'
 import { successor } from './digits.ts'
 import { endOfPeriodMs, periodOf } from './period.ts'
@@ -54,6 +55,22 @@ export function leftOutMs(counter: Counter, value: string, authorization: Author
     endOfPeriodMs(counter.period, utcOffsetMinutes),
     endOfPeriodMs(range?.validUntil ?? '', utcOffsetMinutes),
   )
+}
+
+/**
+ * Returns the date for a gap among the numbers that a restore has lost. Nobody knows when they were issued, so it is the
+ * earliest possible time, and the gap's deadline is never too late.
+ *
+ * @param movedMs when the counter last advanced, which stands in for the time of a backup from an earlier feature level
+ */
+export function lostMs(
+  { loss, level }: Core,
+  heldFrom: number,
+  movedMs: number | undefined,
+): number | undefined {
+  if (loss === undefined || heldFrom > loss.index) return undefined
+  if (level < GAP_RULES_LEVEL) return heldFrom === loss.index ? loss.wallMs : undefined
+  return loss.sinceMs ?? Math.min(loss.wallMs, movedMs ?? loss.wallMs)
 }
 
 /** Returns a wall-clock time by which the counter had already issued `value`; undefined if no such time is stored. */

@@ -1,5 +1,7 @@
+import { codedGapReason } from '@tranca/protocol/internal'
 import { CHARACTER_BYTES, rowBytes } from '../capacity/namespace.ts'
 import type { Core } from '../core.ts'
+import { GAP_RULES_LEVEL } from '../levels.ts'
 import { namespaceOf } from '../names.ts'
 import type { Counter, Gap } from './sequence.ts'
 
@@ -18,6 +20,8 @@ export class GapRecords {
   }
 
   add(counter: Counter, gap: Gap): void {
+    if (!gap.stored && this.#core.level >= GAP_RULES_LEVEL)
+      gap.record = { ...gap.record, reason: codedGapReason(gap.record) }
     counter.gaps.push(gap)
     this.#irregular.add(counter)
     this.#charge(gap, 1)
@@ -31,6 +35,13 @@ export class GapRecords {
 
   removeLast({ gaps }: Counter, count: number): void {
     for (const gap of gaps.splice(Math.max(0, gaps.length - count))) this.#forget(gap)
+  }
+
+  setReason(gap: Gap, reason: string): void {
+    this.#charge(gap, -1)
+    gap.record = { ...gap.record, reason }
+    this.#charge(gap, 1)
+    this.#core.rows.mark(gap)
   }
 
   #forget(gap: Gap): void {

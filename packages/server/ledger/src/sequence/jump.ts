@@ -5,6 +5,7 @@ import { REASON_LENGTH_MAX } from '../limits.ts'
 import { isOwner, OWNER_EXPECTED } from '../names.ts'
 import { invalid, type Refusal, refuse } from '../result.ts'
 import { countBetween, isValue, successor } from './digits.ts'
+import { lostMs } from './gap-dates.ts'
 import { gapReasons } from './gap-reasons.ts'
 import { markSmallerNumbersInUse } from './in-use.ts'
 import type { Counter } from './sequence.ts'
@@ -44,17 +45,23 @@ export function lostReason(heldFrom: number, reason: string): string {
   return gapReasons.restored(heldFrom, reason).slice(0, REASON_LENGTH_MAX)
 }
 
-/** Moves the counter forward to `value`, and writes a gap record for the skipped numbers. */
+/**
+ * Moves the counter forward to `value`, and writes a gap record for the skipped numbers.
+ *
+ * @param isLost true if a restore has lost the skipped numbers, although the counter is not held
+ */
 export function jump(
   sequences: Sequences,
   session: Session,
   { value, owner, reason }: Jump,
   place: CounterLookup,
+  isLost = false,
 ): Counter {
   const { spec } = place
   const from = place.counter === undefined ? undefined : nextNew(place.counter, spec)
   const numbers = from === undefined ? 0n : countBetween(from, value, spec.digits)
   const before = place.counter?.last ?? ''
+  const movedMs = place.counter?.movedMs
   const gapsFrom = sequences.core.order + 1
   const taken = markSmallerNumbersInUse(sequences, session, { value, owner, reason }, place.counter)
   const counter = sequences.moveTo(place, value, session, owner)
@@ -69,8 +76,7 @@ export function jump(
     heldFrom === 0
       ? { kind: 'jump' as const, reason }
       : { kind: 'lost' as const, reason: lostReason(heldFrom, reason) }
-  const { loss } = sequences.core
-  const sinceMs = heldFrom > 0 && heldFrom === loss?.index ? loss.wallMs : undefined
+  const sinceMs = heldFrom > 0 || isLost ? lostMs(sequences.core, heldFrom, movedMs) : undefined
   sequences.recordGap(counter, { from, to: value, numbers, sinceMs, ...why }, session, owner)
   return counter
 }

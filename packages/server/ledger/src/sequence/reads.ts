@@ -3,7 +3,7 @@ import { byCodeUnits, nameKey, nameOf, pageSize, withoutBlankEnds } from '../nam
 import type { Read } from '../operation.ts'
 import { isFailing } from '../stops/failing-counters.ts'
 import { countAfter } from './digits.ts'
-import { isUnfiled } from './filing.ts'
+import { isUnfiled, withholding } from './filing.ts'
 import { ignoredSettingsOf } from './ignored-settings.ts'
 import { endOfPeriodMs } from './period.ts'
 import { lateStartOf } from './seeds.ts'
@@ -176,16 +176,20 @@ export const sequenceGaps: Read<'sequence.gaps'> = ({ sequences }, request, name
     ({ scopeKey }) => scope === undefined || isInScope(scopeKey, scope),
   )
   const found = counters
-    .flatMap(({ gaps }) => gaps.filter((gap) => gap.id > afterId))
-    .sort((a, b) => a.id - b.id)
+    .flatMap((counter) => counter.gaps.filter((gap) => gap.id > afterId).map((gap) => ({ counter, gap })))
+    .sort((a, b) => a.gap.id - b.gap.id)
   const shown = found.slice(0, size)
-  const next = shown.length < found.length ? String(shown[shown.length - 1]!.id) : undefined
-  const gaps = shown.map((gap) => ({ ...gap.record, id: gap.id }))
+  const next = shown.length < found.length ? String(shown.at(-1)!.gap.id) : undefined
+  const gaps = shown.map(({ counter, gap }) => ({
+    ...gap.record,
+    id: gap.id,
+    ...(isUnfiled(gap) && withholding(sequences, counter, gap.record)),
+  }))
   if (next !== undefined) return { ok: true, value: { gaps, next } }
   const runs = counters
     .flatMap((counter) =>
       strandedOf(sequences, counter, wallMs).map((run) => ({
-        run,
+        run: { ...run, ...withholding(sequences, counter, run) },
         cursor: `${STRANDED}${counter.scopeKey}\0${run.from}`,
       })),
     )

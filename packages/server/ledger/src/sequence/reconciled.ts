@@ -1,6 +1,7 @@
 import { expect } from '@tranca/messages'
 import { page } from '../capacity/page.ts'
-import { nameKey, withNext, withoutBlankEnds } from '../names.ts'
+import { GAP_RULES_LEVEL } from '../levels.ts'
+import { byCodeUnits, nameKey, withNext, withoutBlankEnds } from '../names.ts'
 import type { Read, SessionCommand } from '../operation.ts'
 import { type Found, invalid } from '../result.ts'
 import { type ReconciledSpan, Reconciliation, type ReconciliationRow } from './reconciliation.ts'
@@ -9,6 +10,9 @@ import { type Sequences, scopeOf } from './sequences.ts'
 
 // The operation `sequence.reconciled` reports that a client has compared a sequence's numbers with the ERP's documents.
 // The ledger keeps only a summary, which the command `tranca doctor` shows.
+
+/** How many spans of numbers on documents one result stores. The last span covers all further ones. */
+const SPANS_MAX = 20
 
 interface Looked extends Found {
   readonly sequence: Sequence
@@ -44,6 +48,9 @@ export const sequenceReconciled: SessionCommand<'sequence.reconciled', Looked> =
       else kept.set(one.key, one.result)
     }
     const positionOf = positionsOf(sequences, sequence)
+    const onDocuments = Map.groupBy((core.level >= GAP_RULES_LEVEL && request.onDocuments) || [], (one) =>
+      keyOf(sequence, one.company, one.branch),
+    )
     for (const { company, branch, documents, differences, span, inFlight } of request.results) {
       const key = keyOf(sequence, company, branch)
       const earlier = kept.get(key)
@@ -53,7 +60,8 @@ export const sequenceReconciled: SessionCommand<'sequence.reconciled', Looked> =
       const before = reconciliations.get(key)
       if (before !== undefined) remove(before)
       const [order, position] = [core.nextOrder(), positionOf(key)]
-      const result = { order, documents, ...found, inFlight, client, wallMs: core.wallMs, position }
+      const spans = fewSpans([...(earlier?.onDocuments ?? []), ...(onDocuments.get(key) ?? [])])
+      const result = { order, documents, ...found, ...spans, inFlight, client, wallMs: core.wallMs, position }
       const reconciliation = new Reconciliation(key, result)
       reconciliations.set(key, reconciliation)
       core.rows.mark(reconciliation)
@@ -97,6 +105,23 @@ function joined(one: Differences, other: Differences): Differences {
     differences: a.to < b.from || b.to < a.from ? sum : larger,
     span: { from: a.from < b.from ? a.from : b.from, to: a.to > b.to ? a.to : b.to },
   }
+}
+
+function fewSpans(all: readonly ReconciledSpan[]): Pick<ReconciliationRow, 'onDocuments'> {
+  const spans: { from: string; to: string }[] = []
+  for (const { from, to } of all.toSorted((a, b) => byCodeUnits(a.from, b.from))) {
+    const last = spans.at(-1)
+    if (last === undefined || (from > last.to && spans.length < SPANS_MAX)) spans.push({ from, to })
+    else if (to > last.to) last.to = to
+  }
+  return spans.length === 0 ? {} : { onDocuments: spans }
+}
+
+/** Returns true if the last comparison has found one of these numbers of the counter on a document, as a difference. */
+export function isOnDocument(sequences: Sequences, counter: Counter, { from, to }: ReconciledSpan): boolean {
+  const { company, branch, period } = scopeOf(counter)
+  const spans = sequences.reconciliations.get(keyOf(counter.sequence, company, branch))?.result.onDocuments
+  return spans?.some((span) => span.from <= `${period}/${to}` && `${period}/${from}` <= span.to) === true
 }
 
 function keyOf({ key }: Sequence, company: string, branch: string): string {

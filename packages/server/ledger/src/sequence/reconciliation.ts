@@ -16,6 +16,8 @@ export interface ReconciliationRow {
    * difference, or if the positions of the differences are unknown.
    */
   readonly span?: ReconciledSpan
+  /** The differing numbers that are on documents, in ascending order. A span may also cover numbers between them. */
+  readonly onDocuments?: readonly ReconciledSpan[]
   readonly inFlight: number
   readonly client: string
   readonly wallMs: number

@@ -631,7 +631,15 @@ export class Sequences {
     this.suspects.forget(counter.key, from, to)
     this.databases.forget(counter, { from, to })
     const value = from === to ? from : `${from}..${to}`
-    this.core.emitReason('sequence.gap', session.namespace, name, session.id, owner, value, reason)
+    this.core.emitReason(
+      'sequence.gap',
+      session.namespace,
+      name,
+      session.id,
+      owner,
+      value,
+      entry.record.reason,
+    )
     return count
   }
 }

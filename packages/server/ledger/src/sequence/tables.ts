@@ -245,6 +245,7 @@ export const reconciliationTable: Table<'C', ReconciliationRow> = {
     documents: count,
     differences: count,
     span: optional(record({ from: text, to: text })),
+    onDocuments: optional(list(record({ from: text, to: text }))),
     inFlight: count,
     client: text,
     wallMs: ms,

@@ -60,3 +60,9 @@ export interface DeclarationFile {
   readonly name: string
   readonly xml: string
 }
+
+export interface Declarations {
+  readonly files: readonly DeclarationFile[]
+  /** One sentence for each gap that was asked for, and must not be declared now. */
+  readonly withheld: readonly Readonly<Record<'en' | 'pt-BR', string>>[]
+}

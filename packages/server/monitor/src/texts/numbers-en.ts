@@ -58,7 +58,6 @@ export const numbersEn: typeof numbersPtBr = {
     },
     check: 'Do this only if the tax authority does not have the invoice, and it will never be sent.',
     will: 'The gap appears among the open items, where you download its declaration.',
-    usualReason: 'the invoice was never authorized',
   },
   settle: {
     title: 'Put the numbers right',
@@ -99,7 +98,6 @@ export const numbersEn: typeof numbersPtBr = {
     preview: 'You see the effect before you apply it.',
     answerFirst: 'Answer the question first.',
     reason: 'Reason (optional)',
-    usualReason: 'settled by a comparison with the documents',
     reasonHint: 'It is recorded with your name, and stands in the declarations of new gaps.',
     apply: (count: number) => `Apply ${count} ${count === 1 ? 'change' : 'changes'}`,
     done: (count: number) => `${count} ${count === 1 ? 'change was' : 'changes were'} made.`,
@@ -196,11 +194,10 @@ export const numbersEn: typeof numbersPtBr = {
     reason: 'Another reason (optional)',
     withOthers: 'Also the other open gaps of this counter',
     isHomologation: "For the authority's test environment",
-    hasNoDocument: 'I have checked that no document has these numbers, in the ERP or at the tax authority',
     wrong: {
       state: "'{value}' is no state. Type its letters, such as SP.",
       cnpj: "'{value}' is no CNPJ. It has 14 characters, with the right check digits.",
-      model: 'The model must be 55 or 65.',
+      model: 'Choose the model of the invoices: 55 (NF-e) or 65 (NFC-e).',
       series: 'The series must be a number from 0 to 999.',
       branches: 'The gaps belong to several branches: {some}.',
       number: 'Gap {gap}: an invoice has a number from 1 to {max}.',

@@ -57,7 +57,6 @@ export const numbersPtBr = {
     },
     check: 'Faça isto só se a Sefaz não tem a nota e ela nunca será transmitida.',
     will: 'A lacuna entra nas pendências, onde você baixa a inutilização.',
-    usualReason: 'a nota nunca foi autorizada',
   },
   settle: {
     title: 'Acertar os números',
@@ -98,7 +97,6 @@ export const numbersPtBr = {
     preview: 'Você vê o efeito antes de aplicar.',
     answerFirst: 'Responda primeiro à pergunta.',
     reason: 'Motivo (opcional)',
-    usualReason: 'acerto após conferência com os documentos',
     reasonHint: 'Fica registrado com o seu nome e vai na inutilização das novas lacunas.',
     apply: (count: number) => `Aplicar ${count} ${count === 1 ? 'mudança' : 'mudanças'}`,
     done: (count: number) => `${count} ${count === 1 ? 'mudança foi feita' : 'mudanças foram feitas'}.`,
@@ -194,11 +192,10 @@ export const numbersPtBr = {
     reason: 'Outra justificativa (opcional)',
     withOthers: 'Também as outras lacunas abertas deste contador',
     isHomologation: 'Para o ambiente de homologação da Sefaz',
-    hasNoDocument: 'Conferi que nenhum documento tem estes números, nem no ERP nem na Sefaz',
     wrong: {
       state: "'{value}' não é uma UF. Digite a sigla, como SP.",
       cnpj: "'{value}' não é um CNPJ. Ele tem 14 caracteres, com os dígitos verificadores certos.",
-      model: 'O modelo deve ser 55 ou 65.',
+      model: 'Escolha o modelo das notas: 55 (NF-e) ou 65 (NFC-e).',
       series: 'A série deve ser um número de 0 a 999.',
       branches: 'As lacunas são de várias filiais: {some}.',
       number: 'Lacuna {gap}: uma nota tem um número de 1 a {max}.',

@@ -1,6 +1,7 @@
 import { type ResultOf, TrancaError } from '@tranca/client'
 import { isCnpj } from '@tranca/license-key/cnpj'
 import { limits as wireLimits } from '@tranca/protocol'
+import { givenGapReason } from '@tranca/protocol/internal'
 
 type Rule = 'state' | 'cnpj' | 'model' | 'series' | 'branches' | 'number' | 'character' | 'reason'
 
@@ -48,12 +49,7 @@ export interface Declaration extends Issuer {
 }
 
 const NUMBER_MAX = 999_999_999
-/**
- * Matches the English reasons that Tranca's own tools write into gap records. A declaration replaces them with a
- * Portuguese text, because it is for Brazil's tax authority.
- */
-const OWN_REASON =
-  /^(?:settled by a (?:reconciliation|comparison with the documents)|number not used(?: before its (?:period|range) ended|, and no later document took it))(?=$|: .{0,14}$)/
+/** The text that a declaration has in place of Tranca's own reasons, because it is for Brazil's tax authority. */
 const UNUSED = 'Numeração não utilizada por quebra de sequência no sistema emissor'
 /** The states of Brazil with their codes (IBGE). */
 const STATES: Readonly<Record<string, number>> = {
@@ -113,10 +109,8 @@ interface Piece {
   readonly parts: readonly { readonly id: number; readonly from: number; readonly to: number }[]
 }
 
-function pieceOf(
-  { id, from: first, to: last, scope, wallMs, reason: own }: GapSeen,
-  given: string | undefined,
-): Piece {
+function pieceOf(record: GapSeen, given: string | undefined): Piece {
+  const { id, from: first, to: last, scope, wallMs } = record
   const [from, to] = [Number(first), Number(last)]
   if (!/^\d+$/.test(first + last) || from < 1 || to > NUMBER_MAX) {
     throw new DeclarationError('number', { gap: `${first}..${last}`, max: NUMBER_MAX })
@@ -128,9 +122,16 @@ function pieceOf(
     year,
     from,
     to,
-    reason: reasonOf(given ?? own.replace(OWN_REASON, UNUSED), `${first}..${last}`),
+    reason: reasonOf(given ?? storedReasonOf(record), `${first}..${last}`),
     parts: [{ id, from, to }],
   }
+}
+
+/** Returns the reason that a person gave for a gap. Portuguese words replace or complete one that Tranca wrote. */
+function storedReasonOf(record: GapSeen): string {
+  const typed = givenGapReason(record)
+  if (typed === record.reason || typed.length >= wireLimits.reasonLengthMin) return typed
+  return typed === '' ? UNUSED : `${UNUSED}: ${typed}`
 }
 
 function reasonOf(text: string, gap: string): string {

@@ -42,6 +42,8 @@ const en = {
   decimal: '{count:word} decimal digits',
   soma1: '{count:word} soma1 digits',
   gapId: 'the id of a gap record of {name}',
+  declarableGap:
+    "a gap that may be declared. Its counter is held, or a document has one of its numbers. First correct the numbers with 'tranca sequence reconcile --settle'",
   protocol: 'the protocol of the authority',
   rejection: 'the code of the rejection',
   period: 'the period with which the number was issued',
@@ -230,6 +232,8 @@ const ptBr = {
   decimal: '{count} dígitos decimais',
   soma1: '{count} dígitos ou letras (soma1)',
   gapId: 'o id de uma lacuna de {name}',
+  declarableGap:
+    "uma lacuna que possa ser inutilizada. O contador dela está retido, ou um documento tem um dos seus números. Antes, acerte os números com 'tranca sequence reconcile --settle'",
   protocol: 'o protocolo da SEFAZ',
   rejection: 'o código da rejeição',
   period: 'o período em que o número foi emitido',

@@ -1,4 +1,5 @@
 import { isDrillNamespace } from '../history/drill-namespace.ts'
+import { gapReasonText } from './gap-reason.ts'
 import { formatDuration, formatMoment } from './times.ts'
 import type { Wording } from './wording.ts'
 
@@ -36,7 +37,7 @@ function eventText(texts: Wording, line: HistoryLine, momentText: (wallMs: numbe
   const fields = {
     name,
     value: kind === 'sequence.configured' ? settingsText(texts, value) : value,
-    reason,
+    reason: gapReasonText(reason, texts.language),
     first: value.split('..')[0],
     duration,
     moment,

@@ -88,15 +88,22 @@ const { say } = catalog(
       "{counter}: the tax authority has rejected {numbers}. Correct the invoice and send it again, or void the number. Then repeat this with the authority's answer.",
     unanswered:
       "{counter}: no answer of the tax authority is known for {numbers}. Look the invoice up there. If it is missing, send it or void the number. Then repeat this with the authority's answer.",
-    offline:
-      "{counter}: invoices within {numbers} were issued offline. Send them, and repeat this with the authority's answers. Do not void their numbers.",
+    contingency:
+      "{counter}: the invoices with {numbers} were issued in contingency, and are not authorized. Correct and send them with the same numbers, which must not be voided. Then repeat this with the authority's answers.",
     conflict:
       '{counter}: the list has both a document and a voiding for {numbers}. Ask the tax authority which one is valid, and remove the other from the list.',
 
+    'withheld.held':
+      '{counter}: {numbers} cannot be declared while the counter is held, because documents may have these numbers. First correct the numbers with all documents since the backup.',
+    'withheld.document':
+      '{counter}: {numbers} cannot be declared, because the last comparison found a document in this gap. First correct the numbers with the same documents.',
+    'withheld.unknown':
+      '{counter}: {numbers} cannot be declared, because a restore lost these numbers, and documents may have them. First correct the numbers with all documents since the backup.',
+    'withheld.exempt':
+      '{counter}: {numbers} needs no declaration, because the sequence is fast, or is configured not to declare its gaps.',
+
     mayHaveLost:
       '{counter} was not compared, and may have lost documents too when the database went back. Only a list with this sequence shows that.',
-    datedByRestore:
-      '{counter}: the gaps within {numbers} get the date of the restore, but may be as old as its backup. If their invoices were of an earlier month, the deadline is earlier than Tranca shows, so declare them at once.',
     invoicesOnly:
       "These files do not show what the ERP's database has. If it has lost invoices, enter them in the ERP again.",
     noRows: 'The list has no rows.',
@@ -235,15 +242,22 @@ const { say } = catalog(
       '{counter}: a Sefaz rejeitou {numbers}. Corrija a nota e transmita-a de novo, ou inutilize o número. Depois, repita isto com a resposta da Sefaz.',
     unanswered:
       '{counter}: não se conhece a resposta da Sefaz para {numbers}. Consulte a nota lá. Se ela não consta, transmita-a ou inutilize o número. Depois, repita isto com a resposta da Sefaz.',
-    offline:
-      '{counter}: há notas emitidas em contingência na faixa {numbers}. Transmita-as e repita isto com as respostas da Sefaz. Não inutilize esses números.',
+    contingency:
+      '{counter}: as notas com {numbers} foram emitidas em contingência e não estão autorizadas. Corrija-as e transmita-as com os mesmos números, que não podem ser inutilizados. Depois, repita isto com as respostas da Sefaz.',
     conflict:
       '{counter}: a lista tem um documento e também uma inutilização para {numbers}. Consulte na Sefaz qual dos dois vale e tire o outro da lista.',
 
+    'withheld.held':
+      '{counter}: não é possível inutilizar {numbers} enquanto o contador está retido, porque pode haver documentos com esses números. Antes, acerte os números com todos os documentos desde o backup.',
+    'withheld.document':
+      '{counter}: não é possível inutilizar {numbers}, porque a última comparação achou um documento nesta lacuna. Antes, acerte os números com os mesmos documentos.',
+    'withheld.unknown':
+      '{counter}: não é possível inutilizar {numbers}, porque uma restauração perdeu esses números, e pode haver documentos com eles. Antes, acerte os números com todos os documentos desde o backup.',
+    'withheld.exempt':
+      '{counter}: não é preciso inutilizar {numbers}, porque a sequência é rápida ou está configurada para não declarar lacunas.',
+
     mayHaveLost:
       '{counter} não foi comparada e também pode ter perdido documentos quando o banco voltou no tempo. Só uma lista com esta sequência mostra isso.',
-    datedByRestore:
-      '{counter}: as lacunas na faixa {numbers} recebem a data da restauração, mas podem ser tão antigas quanto o backup. Se as notas eram de um mês anterior, o prazo vence antes do que o Tranca mostra; por isso, inutilize-as logo.',
     invoicesOnly:
       'Estes arquivos não mostram o que o banco do ERP tem. Se ele perdeu notas, lance-as de novo no ERP.',
     noRows: 'A lista não tem nenhuma linha.',

@@ -11,7 +11,7 @@ export const sequenceFile = operation({
   kind: 'command',
   role: 'client',
   scope: 'namespace',
-  doc: 'Records the state of the declarations of gaps: for all of them or none. A gap is open, then `exported`, `filed`, and `accepted` or `rejected`. A rejected or accepted one can be `reopened`, for example because its document was sent after all. If the numbers turn out to be in use, they are `used`, and there is nothing to declare.',
+  doc: 'Records the state of the declarations of gaps: for all of them or none. A gap is open, then `exported`, `filed`, and `accepted` or `rejected`. A rejected or accepted one can be `reopened`, for example because its document was sent after all. If the numbers turn out to be in use, they are `used`, and there is nothing to declare. A gap cannot be `exported` while its counter is held, or while a document has one of its numbers.',
   fields: {
     owner,
     name,

@@ -16,6 +16,11 @@ import {
   wallMs,
 } from './shapes.ts'
 
+const withheld = optional(
+  oneOf('held', 'document', 'unknown', 'exempt'),
+  'Why the numbers must not be declared now. `held`: their counter is held. `document`: the last comparison found a document with one of them. `unknown`: a restore lost them, and documents may have them. `exempt`: the sequence needs no declarations.',
+)
+
 const gap = struct({
   name,
   scope: filledScope,
@@ -26,7 +31,7 @@ const gap = struct({
     oneOf('jump', 'declared', 'lost', 'expired', 'unauthorized'),
     '`jump`: skipped and never issued. `declared`: removed permanently. `lost`: perhaps issued before a restore that lost the record. `expired`: the rest of an authorized range whose last day is over. `unauthorized`: between two authorized ranges.',
   ),
-  reason: word,
+  reason: documented(word, 'A text that somebody gave, or a code of Tranca such as `settledByComparison`.'),
   session: sessionId,
   client: word,
   owner: word,
@@ -41,6 +46,7 @@ const gap = struct({
     'The numbers were issued for documents that are lost: see `sequence.declareLost`.',
   ),
   recordedMs: optional(wallMs, 'When the record was made, if that was after `wallMs`.'),
+  withheld,
 })
 
 const stranded = struct({
@@ -53,6 +59,7 @@ const stranded = struct({
     'Their period or authorized range is over, or nobody has drawn from the counter for a week.',
   ),
   wallMs: documented(wallMs, 'The time from which their declaration is due.'),
+  withheld,
 })
 
 /** Lists the gaps of a sequence: the ranges of numbers that will never be issued, each with its author and reason. */

@@ -2,7 +2,7 @@ import { limits } from '../limits.ts'
 import { operation } from '../operation.ts'
 import { list, struct } from '../schema/containers.ts'
 import { count, name, text } from '../schema/scalars.ts'
-import { documented, optional } from '../schema/schema.ts'
+import { documented, hintSince, optional } from '../schema/schema.ts'
 import { reconciliationFields, scopePart } from './shapes.ts'
 
 const position = documented(text({ min: 0, max: 80 }), '`period/value`. Positions are compared as texts.')
@@ -27,6 +27,15 @@ export const sequenceReconciled = operation({
         { max: limits.reconciliationsPerRequestMax },
       ),
       'One for each company and branch.',
+    ),
+    onDocuments: hintSince(
+      10,
+      optional(
+        list(struct({ company: scopePart, branch: scopePart, from: position, to: position }), {
+          max: limits.reconciliationsPerRequestMax,
+        }),
+        'The differing numbers that are on documents. A gap that has one of them is withheld from declarations.',
+      ),
     ),
   },
   result: { count, kept: documented(count, 'How many earlier results keep their differences.') },

@@ -205,10 +205,12 @@ function notesOf(one: Tally): Sentence[] {
   const { numbers, conflicts, counter } = one
   const series = describe(one)
   const notes = [counter ? say('takenFor', { counter: counter.label, series }) : say('taken', { series })]
-  const counts = (['voided', 'rejected', 'unanswered', 'offline'] as const).flatMap((state) => {
-    const count = countOf(numbers, state)
-    return count > 0 ? say(`${state}Numbers`, { count }) : []
-  })
+  const counts = (['voided', 'rejected', 'unanswered', 'offline', 'contingency'] as const).flatMap(
+    (state) => {
+      const count = countOf(numbers, state)
+      return count > 0 ? say(`${state}Numbers`, { count }) : []
+    },
+  )
   if (counts.length > 0) notes.push(say('noDocuments', { counts }))
   const signed = countOf(numbers, 'signed')
   if (signed > 0) notes.push(say('signedOnly', { count: signed }))

@@ -1,5 +1,5 @@
 import { excerpt } from './choice.ts'
-import type { Proof } from './invoice-status.ts'
+import type { Contingency, Proof } from './invoice-status.ts'
 import type { InvoiceRecord, VoidingRecord } from './invoice-xml.ts'
 import type { RowState } from './row-state.ts'
 
@@ -21,6 +21,9 @@ const ranks: Readonly<Record<Proof, number>> = {
   taken: 3,
   registered: 4,
 }
+
+/** Ranks what a file shows about the contingency of a number. If two files disagree, the higher rank wins. */
+const contingencyRanks: Readonly<Record<Contingency, number>> = { epecUnknown: 0, epecRefused: 1, issued: 2 }
 
 /**
  * Collects what the invoice files say about the numbers of one invoice series. A series is identified by its issuer,
@@ -56,6 +59,10 @@ export class InvoiceSeries {
    * map's key is the invoice number.
    */
   readonly #dueMs = new Map<number, number>()
+  /** The strongest evidence about the contingency of each invoice number that has any. */
+  readonly #contingencies = new Map<number, Contingency>()
+  /** The keys of `#proofs` whose document is canceled. */
+  readonly #canceled = new Set<string>()
   /** The voided ranges of numbers. The map's key is the first and the last number of a range, separated by a space. */
   readonly #voidings = new Map<string, Pick<VoidingRecord, 'first' | 'last' | 'protocol'>>()
 
@@ -73,6 +80,11 @@ export class InvoiceSeries {
     const id = copyOf(`${number} ${key}`)
     const known = this.#proofs.get(id)
     if (known === undefined || ranks[proof] > ranks[known]) this.#proofs.set(id, proof)
+    if (record.isCanceled) this.#canceled.add(id)
+    const { contingency } = record
+    const before = this.#contingencies.get(number) ?? 'epecUnknown'
+    if (contingency !== undefined && contingencyRanks[contingency] >= contingencyRanks[before])
+      this.#contingencies.set(number, contingency)
     // An invoice that was issued offline must reach the tax authority by a deadline. Keep the earliest one, because
     // sending the invoice again does not extend it.
     if (dueMs !== undefined) this.#dueMs.set(number, Math.min(dueMs, this.#dueMs.get(number) ?? dueMs))
@@ -108,19 +120,19 @@ export class InvoiceSeries {
    * (offline).
    */
   get unansweredOnline(): number {
-    return this.#numbersWith('unanswered').filter((number) => !this.#dueMs.has(number)).length
+    return this.#numbersWith('unanswered').filter((number) => !this.#contingencies.has(number)).length
   }
 
   /**
    * Returns the series' numbers in ascending order, each with its state at the tax authority. If files disagree, a
-   * document wins over a voiding, a voiding over an unanswered invoice, and that over a rejection. A number appears
-   * twice only if the authority has two documents with it. `conflicts` are the numbers that have a document although
-   * they were voided.
+   * document wins over an invoice from contingency, that over a voiding, a voiding over an unanswered invoice, and that
+   * over a rejection. A number appears twice only if the authority has two documents with it that are not canceled.
+   * `conflicts` are the numbers that have a document or an invoice from contingency although they were voided.
    *
    * @param isSignedOnly whether the ERP keeps only the signed invoices of this series, without the authority's answers
    */
   states(nowMs: number, isSignedOnly: boolean): { numbers: StatedNumber[]; conflicts: number[] } {
-    const numbers = this.#numbersWith('registered').map(
+    const numbers = this.#numbersWith('registered', this.#canceled).map(
       (number): StatedNumber => ({ number, state: 'document' }),
     )
     const seen = new Set(numbers.map(({ number }) => number))
@@ -128,16 +140,21 @@ export class InvoiceSeries {
       if (!seen.has(number)) numbers.push({ number, state, ...(protocol && { protocol }) })
       seen.add(number)
     }
+    for (const id of this.#canceled) add(Number.parseInt(id, 10), 'document')
     for (const number of this.#numbersWith('taken')) add(number, 'document')
     const voided = this.#voidedNumbers()
+    const unanswered = new Set(this.#numbersWith('unanswered'))
+    for (const [number, contingency] of this.#contingencies) {
+      // The tax authority does not void a number that has an EPEC, so a voiding shows that none was registered.
+      if (contingency === 'epecRefused' || (contingency === 'epecUnknown' && voided.has(number))) continue
+      const mayWait = isSignedOnly || nowMs < (this.#dueMs.get(number) ?? 0)
+      add(number, mayWait && unanswered.has(number) ? 'offline' : 'contingency')
+    }
     const conflicts = [...voided.keys()].filter((number) => seen.has(number)).sort((a, b) => a - b)
     for (const [number, protocol] of voided) add(number, 'voided', protocol)
     // The first state that is added for a number wins, so `unanswered` is added before `rejected`. A rejected invoice
     // may be sent again under another id (access key), and the tax authority may have accepted that second attempt.
-    for (const number of this.#numbersWith('unanswered')) {
-      if (nowMs < (this.#dueMs.get(number) ?? 0)) add(number, 'offline')
-      else add(number, isSignedOnly ? 'signed' : 'unanswered')
-    }
+    for (const number of unanswered) add(number, isSignedOnly ? 'signed' : 'unanswered')
     for (const number of this.#numbersWith('rejected')) add(number, 'rejected')
     return { numbers: numbers.sort((a, b) => a.number - b.number), conflicts }
   }
@@ -154,9 +171,10 @@ export class InvoiceSeries {
     return voided
   }
 
-  #numbersWith(wanted: Proof): number[] {
+  #numbersWith(wanted: Proof, except?: ReadonlySet<string>): number[] {
     const numbers: number[] = []
-    for (const [id, proof] of this.#proofs) if (proof === wanted) numbers.push(Number.parseInt(id, 10))
+    for (const [id, proof] of this.#proofs)
+      if (proof === wanted && !except?.has(id)) numbers.push(Number.parseInt(id, 10))
     return numbers
   }
 }

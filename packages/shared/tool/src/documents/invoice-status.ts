@@ -60,12 +60,52 @@ export function proofOf(status: string | undefined, answer: Answer & { readonly 
   return row.onlyIf === undefined || answer[row.onlyIf] ? row.proves : 'rejected'
 }
 
+/** The status codes with which the tax authority confirms that it has canceled a document. */
+const CANCELED = new Set([101, 151, 155])
+/** Matches the event types (`tpEvento`) that cancel a document: as usual, or by naming the NFC-e that replaces it. */
+const CANCELLATION = /^11011[12]$/
+
+export function isCancellation(status: string | undefined, event: string): boolean {
+  const code = Number(status)
+  return CANCELED.has(code) || (CANCELLATION.test(event) && (code === 134 || code === 135))
+}
+
+/**
+ * What a file shows about the contingency of an invoice:
+ * - `issued`: the invoice was issued offline or on a security form, or its EPEC is registered.
+ * - `epecRefused`: the tax authority has refused the invoice's EPEC.
+ * - `epecUnknown`: the invoice was made for an EPEC, and the file does not have the answer to that EPEC.
+ */
+export type Contingency = 'issued' | 'epecRefused' | 'epecUnknown'
+
+/** The answers to an EPEC that show it to be registered: now, or earlier (485 and 573 refuse a duplicate). */
+const EPEC_REGISTERED = new Set([124, 134, 135, 136, 485, 573])
+/** The codes with which an NF-e or NFC-e is rejected because it differs from the EPEC that is registered for its number. */
+const DIFFERS_FROM_EPEC = new Set([467, 691, 692])
+const CTE_MODELS = new Set([57, 67])
+
+/** @param kind the invoice's `tpEmis` */
+export function contingencyOf(
+  kind: string | undefined,
+  answer?: { readonly status: string | undefined; readonly isToEpec: boolean; readonly model: number },
+): Contingency | undefined {
+  const code = Number(answer?.status)
+  if (answer?.isToEpec) {
+    if (EPEC_REGISTERED.has(code)) return 'issued'
+    return code >= FIRST_REJECTION ? 'epecRefused' : 'epecUnknown'
+  }
+  if (answer !== undefined && DIFFERS_FROM_EPEC.has(code) && !CTE_MODELS.has(answer.model)) return 'issued'
+  if (kind === EPEC) return 'epecUnknown'
+  return kind === OFFLINE_NFCE || WITHIN_A_WEEK.has(kind ?? '') ? 'issued' : undefined
+}
+
 const HOUR_MS = 3_600_000
 /**
  * The contingency modes (`tpEmis`) whose invoices must reach the tax authority within a week: security forms (2 and 5)
  * and EPEC (4).
  */
 const WITHIN_A_WEEK = new Set(['2', '4', '5'])
+const EPEC = '4'
 const OFFLINE_NFCE = '9'
 /**
  * How many weekdays an offline NFC-e may wait to be sent. It is due by the end of the next working day, and one more

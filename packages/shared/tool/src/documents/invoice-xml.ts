@@ -1,7 +1,14 @@
 // Reads the XML of NF-e, NFC-e and CT-e invoices, of their protocols and events, and of voided ranges (*inutilização*).
 
 import { excerpt } from './choice.ts'
-import { dueMsOf, type Proof, proofOf } from './invoice-status.ts'
+import {
+  type Contingency,
+  contingencyOf,
+  dueMsOf,
+  isCancellation,
+  type Proof,
+  proofOf,
+} from './invoice-status.ts'
 import { refusal } from './texts.ts'
 import { parseXml } from './xml.ts'
 
@@ -24,6 +31,9 @@ export interface InvoiceRecord extends Numbering {
   readonly key: string
   readonly number: number
   readonly proof: Proof
+  /** True if the tax authority has registered the invoice's cancellation. */
+  readonly isCanceled?: boolean
+  readonly contingency: Contingency | undefined
   /** If the invoice was issued offline (in contingency), the time by which it must reach the tax authority. */
   readonly dueMs?: number | undefined
   /**
@@ -124,6 +134,7 @@ function documentRecord(element: string, fields: Fields, cargo: number): Invoice
     number: Number(field(fields, element === 'infNFe' ? 'ide/nNF' : 'ide/nCT', /^\d{1,9}$/, '4711')),
     isProduction: field(fields, 'ide/tpAmb', /^[12]$/, '1') === '1',
     proof: 'unanswered',
+    contingency: contingencyOf(fields.get('ide/tpEmis')),
     dueMs: dueMsOf(fields.get('ide/tpEmis'), fields.get('ide/dhEmi')),
     issuedAt: /^\d{4}-\d\d-\d\dT\d\d:\d\d/.exec(fields.get('ide/dhEmi') ?? '')?.[0].replace('T', ' '),
     issuerName: fields.get('emit/xNome'),
@@ -136,13 +147,14 @@ function documentRecord(element: string, fields: Fields, cargo: number): Invoice
 function answerRecord(element: string, fields: Fields): InvoiceRecord | undefined {
   const name = ['chNFe', 'chCTe'].find((one) => fields.has(one))
   const hasProtocol = protocolOf(fields) !== undefined
-  const proof = proofOf(fields.get('cStat'), { hasProtocol, isOneNumber: true, isVoiding: false })
-  // A rejected event, such as a late cancellation, says nothing about its document.
-  if (name === undefined || (proof === 'rejected' && element !== 'infProt')) return undefined
-  const key = field(fields, name, KEY, '35261111222333000181550010000047111000000010')
-  const [, issuer, model, series, number, issuing] = KEY.exec(key)!
+  const status = fields.get('cStat')
+  const proof = proofOf(status, { hasProtocol, isOneNumber: true, isVoiding: false })
   const event = fields.get('tpEvento') ?? ''
   const isEpec = EPEC.test(event)
+  // Except for an EPEC, a rejected event, such as a late cancellation, says nothing about its document.
+  if (name === undefined || (proof === 'rejected' && element !== 'infProt' && !isEpec)) return undefined
+  const key = field(fields, name, KEY, '35261111222333000181550010000047111000000010')
+  const [, issuer, model, series, number, issuing] = KEY.exec(key)!
   return {
     kind: element === 'infProt' ? 'protocol' : ACKNOWLEDGMENT.test(event) ? 'acknowledgment' : 'event',
     key,
@@ -152,6 +164,8 @@ function answerRecord(element: string, fields: Fields): InvoiceRecord | undefine
     number: Number(number),
     isProduction: field(fields, 'tpAmb', /^[12]$/, '1') === '1',
     proof: isEpec ? 'unanswered' : proof,
+    isCanceled: isCancellation(status, event),
+    contingency: contingencyOf(issuing, { status, isToEpec: isEpec, model: Number(model) }),
     dueMs: isEpec ? dueMsOf(issuing, fields.get('dhEvento') ?? fields.get('dhRegEvento')) : undefined,
   }
 }

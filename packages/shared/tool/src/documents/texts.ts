@@ -59,7 +59,8 @@ const sentences = catalog(
     voidedNumbers: '{count} voided',
     rejectedNumbers: '{count} rejected',
     unansweredNumbers: '{count} without an answer',
-    offlineNumbers: '{count} issued offline and not yet due',
+    offlineNumbers: '{count} issued offline',
+    contingencyNumbers: '{count} from contingency and rejected or overdue',
     signedOnly:
       'No invoice of this series has an answer of the tax authority in these files. The comparison accepts {count} signed {count:invoice|invoices}, and cannot see whether one was rejected or never sent. To check that, give the files with their protocols.',
     voidedDocuments:
@@ -128,7 +129,8 @@ const sentences = catalog(
     voidedNumbers: '{count} {count:inutilizado|inutilizados}',
     rejectedNumbers: '{count} com rejeição',
     unansweredNumbers: '{count} sem resposta',
-    offlineNumbers: '{count} em contingência e ainda no prazo',
+    offlineNumbers: '{count} em contingência',
+    contingencyNumbers: '{count} em contingência, com rejeição ou atraso',
     signedOnly:
       'Nenhuma nota desta série tem resposta da SEFAZ nestes arquivos. A comparação aceita {count} {count:nota assinada|notas assinadas}, e não vê se alguma foi rejeitada ou nunca enviada. Para conferir isso, informe os arquivos com os protocolos.',
     voidedDocuments:

@@ -1,6 +1,7 @@
+import { gapReasonText } from '@tranca/messages/internal'
 import { Dialog, Icon, SelectField, TextField } from '@tranca/web'
 import { useState } from 'preact/hooks'
-import type { DeclarationFile } from '../../api/numbers.ts'
+import type { Declarations } from '../../api/numbers.ts'
 import type { Gap } from '../../server/names.ts'
 import { useMonitor } from '../context.ts'
 import { counterName } from '../counter-scope.ts'
@@ -16,14 +17,15 @@ export function DeclarationDialog({
   numbers: string
   onClose: () => void
 }) {
-  const { texts, server } = useMonitor()
+  const { texts, format, server } = useMonitor()
   const words = texts.numbers.declaration
-  const [typed, setTyped] = useState({ uf: '', cnpj: '', series: '', model: '55', reason: '' })
-  const [ticked, setTicked] = useState({ withOthers: false, isHomologation: false, hasNoDocument: false })
-  const [files, setFiles] = useState<readonly DeclarationFile[]>()
-  const { id, namespace, name, scope, kind } = gap
+  const [typed, setTyped] = useState({ uf: '', cnpj: '', series: '', model: '', reason: '' })
+  const [ticked, setTicked] = useState({ withOthers: false, isHomologation: false })
+  const [made, setMade] = useState<Declarations>()
+  const { id, namespace, name, scope } = gap
   const act = async () => {
     if (!/^\d+$/.test(typed.series.trim())) throw new Error(words.wrong.series)
+    if (typed.model === '') throw new Error(words.wrong.model)
     const body = {
       namespace,
       name,
@@ -34,13 +36,13 @@ export function DeclarationDialog({
       model: Number(typed.model),
       series: Number(typed.series),
     }
-    const made = await server.ask<readonly DeclarationFile[]>('/v1/monitor/numbers/declarations', {
+    const { files, withheld } = await server.ask<Declarations>('/v1/monitor/numbers/declarations', {
       method: 'POST',
       body,
     })
-    if (made.length === 0) throw new Error(texts.changedMeanwhile)
-    if (made.length === 1) download(made[0]!.name, made[0]!.xml)
-    setFiles(made)
+    if (files.length === 0) throw new Error(withheld[0]?.[format.language] ?? texts.changedMeanwhile)
+    if (files.length === 1) download(files[0]!.name, files[0]!.xml)
+    setMade({ files, withheld })
   }
   const bound = (field: keyof typeof typed) => ({
     label: words[field],
@@ -65,14 +67,14 @@ export function DeclarationDialog({
       will={[
         { tone: 'warn', text: texts.numbers.open[gap.wasConfirmed ? 'wereStored' : 'mayBeSent'] },
         { tone: 'info', text: words.will },
+        ...(made?.withheld ?? []).map((text) => ({ tone: 'warn', text: text[format.language] }) as const),
       ]}
       back={texts.close}
-      action={files ? undefined : texts.numbers.open.download}
-      disabled={kind === 'lost' && !ticked.hasNoDocument}
+      action={made ? undefined : texts.numbers.open.download}
       onAction={act}
       onClose={onClose}
     >
-      {files?.map((file) => (
+      {made?.files.map((file) => (
         <button
           key={file.name}
           class="button small file"
@@ -89,14 +91,14 @@ export function DeclarationDialog({
             <TextField {...bound('uf')} name="uf" />
             <TextField {...bound('series')} inputMode="numeric" />
             <SelectField {...bound('model')}>
+              <option value="">–</option>
               <option value="55">55 (NF-e)</option>
               <option value="65">65 (NFC-e)</option>
             </SelectField>
           </div>
-          <TextField {...bound('reason')} placeholder={gap.reason} />
+          <TextField {...bound('reason')} placeholder={gapReasonText(gap.reason, format.language)} />
           {box('withOthers')}
           {box('isHomologation')}
-          {kind === 'lost' && box('hasNoDocument')}
         </>
       )}
     </Dialog>

@@ -110,6 +110,7 @@ function GapItem({ row, onDialog }: Props<Extract<OpenRow, { gap: Gap }>>) {
     ) : (
       <>
         {isToFile({ ...gap, mustFile: true }) &&
+          gap.withheld === undefined &&
           button(words.download, <DeclarationDialog gap={gap} numbers={numbers} onClose={close} />)}
         {button(words.authority, <FileDialog gap={gap} onClose={close} />)}
       </>

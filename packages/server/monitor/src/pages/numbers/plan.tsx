@@ -1,3 +1,4 @@
+import { gapReasonText } from '@tranca/messages/internal'
 import { limits as wireLimits } from '@tranca/protocol/limits'
 import { Icon, Notice, TextField } from '@tranca/web'
 import { useState } from 'preact/hooks'
@@ -80,7 +81,7 @@ export function Plan({ plan, settling }: { plan: PlanView; settling: Settling })
         <TextField
           label={words.reason}
           hint={words.reasonHint}
-          placeholder={words.usualReason}
+          placeholder={gapReasonText('settledByComparison', format.language)}
           value={reason}
           maxLength={wireLimits.reasonLengthMax}
           onInput={(event) => setReason(event.currentTarget.value)}
@@ -92,7 +93,7 @@ export function Plan({ plan, settling }: { plan: PlanView; settling: Settling })
             needs="admin"
             look="main"
             disabled={mustAnswer}
-            onClick={() => settling.apply(reason.trim() || words.usualReason)}
+            onClick={() => settling.apply(reason.trim())}
           >
             {words.apply(steps.total)}
           </RoleButton>

@@ -1,3 +1,4 @@
+import { gapReasonText } from '@tranca/messages/internal'
 import { limits as wireLimits } from '@tranca/protocol/limits'
 import { Dialog, TextField } from '@tranca/web'
 import { useState } from 'preact/hooks'
@@ -8,6 +9,7 @@ import { useOwner } from '../numbering-actions.tsx'
 import { RoleButton } from './role-button.tsx'
 
 const { reasonLengthMin, reasonLengthMax } = wireLimits
+const USUAL_REASON = 'neverAuthorized'
 
 type OnDone = (confirmation: string) => void
 
@@ -38,7 +40,8 @@ export function GiveUp({
   const words = texts.numbers.unsent
   const owner = useOwner()
   const [isOpen, setOpen] = useState(false)
-  const [reason, setReason] = useState(words.usualReason)
+  const [reason, setReason] = useState('')
+  const given = reason.trim() || USUAL_REASON
   const numbersOf = ({ from, to }: Unsent) => (from === to ? from : numbering.range(from, to))
   const nameOf = (unsent: Unsent) => counterName(unsent, numbering)
   const counters = [...new Set(ranges.map(nameOf))].map(
@@ -54,7 +57,7 @@ export function GiveUp({
     for (const unsent of ranges) {
       const { count } = await server.ask<{ count: number }>('/v1/monitor/command', {
         method: 'POST',
-        body: { op: 'sequence.declareLost', ...unsent, owner, reason: reason.trim() },
+        body: { op: 'sequence.declareLost', ...unsent, owner, reason: given },
       })
       made += count
     }
@@ -77,13 +80,14 @@ export function GiveUp({
           back={numbering.keep}
           action={numbering.declare}
           danger
-          disabled={reason.trim().length < reasonLengthMin}
+          disabled={given.length < reasonLengthMin}
           onAction={act}
           onClose={() => setOpen(false)}
         >
           <TextField
             label={numbering.reason}
             hint={numbering.reasonHint(reasonLengthMin, reasonLengthMax)}
+            placeholder={gapReasonText(USUAL_REASON, format.language)}
             value={reason}
             maxLength={reasonLengthMax}
             onInput={(event) => setReason(event.currentTarget.value)}

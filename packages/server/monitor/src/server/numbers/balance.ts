@@ -18,7 +18,10 @@ export function withBalances(
   const held = new Set(plans.flatMap(({ namespace, held }) => held.map((one) => counterKey(namespace, one))))
   const unused = gaps.filter(({ kind, filing }) => kind !== 'free' && filing?.state !== 'used')
   const isOpen = (gap: Gap) =>
-    isOpenGap(gap) || gap.filing?.state === 'filed' || (gap.kind === 'lost' && gap.filing === undefined)
+    isOpenGap(gap) ||
+    gap.filing?.state === 'filed' ||
+    (gap.kind === 'lost' && gap.filing === undefined) ||
+    gap.withheld === 'document'
   const isDeclared = ({ filing }: Gap) => filing?.state === 'accepted'
   const declaredBy = sumsOf(unused.filter(isDeclared))
   const skippedBy = sumsOf(unused.filter((gap) => !isOpen(gap) && !isDeclared(gap)))

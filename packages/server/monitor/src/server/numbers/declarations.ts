@@ -4,9 +4,10 @@ import { isToFile } from '@tranca/health/internal/gap-filing'
 import { plainCnpj } from '@tranca/license-key/cnpj'
 import { checkIssuer, DeclarationError, declarationsOf, stateCode, xmlOf } from '@tranca/settlement/inutnfe'
 import { fill } from '@tranca/tool/sentences'
-import type { DeclarationFile } from '../../api/numbers.ts'
+import type { DeclarationFile, Declarations } from '../../api/numbers.ts'
 import { textsOf } from '../../texts/index.ts'
 import { objectIn, textIn, wholeIn } from './fields.ts'
+import { inBothLanguages } from './plan-view.ts'
 import { PageProblem, say } from './problems.ts'
 
 /** Numbers in one declaration, as the command's default. */
@@ -20,7 +21,7 @@ export async function exportDeclarations(
   session: Session,
   owner: string,
   body: Readonly<Record<string, unknown>>,
-): Promise<DeclarationFile[]> {
+): Promise<Declarations> {
   const name = textIn('name', body.name)
   const { company, branch, period } = objectIn('scope', body.scope)
   const scope = {
@@ -34,12 +35,14 @@ export async function exportDeclarations(
     { op: 'sequence.gaps', namespace: session.namespace, name, scope },
     'gaps',
   )
-  // Numbers that a restore has lost may be on documents, so a person must choose each such gap.
-  const due = rows.filter(
-    (gap) =>
-      isToFile({ ...gap, mustFile: true }) &&
-      (gap.id === chosen || (body.withOthers === true && gap.kind !== 'lost')),
+  const asked = rows.filter(
+    (gap) => isToFile({ ...gap, mustFile: true }) && (gap.id === chosen || body.withOthers === true),
   )
+  const due = asked.filter(({ withheld }) => withheld === undefined)
+  const withheld = asked.flatMap(({ withheld, ...gap }) => {
+    if (withheld === undefined) return []
+    return inBothLanguages({ ...gap, code: `withheld.${withheld}` })
+  })
   const count = due.reduce((sum, gap) => sum + gap.count, 0)
   if (count > NUMBERS_MAX) throw new PageProblem(413, say('tooManyNumbers', { count, max: NUMBERS_MAX }))
   const files = filesOf(due, body)
@@ -47,7 +50,7 @@ export async function exportDeclarations(
     const gaps = due.slice(at, at + FILED_MAX).map(({ id }) => id)
     await session.request({ op: 'sequence.file', owner, name, gaps, state: 'exported' })
   }
-  return files
+  return { files, withheld }
 }
 
 function filesOf(

@@ -5,7 +5,7 @@ import type { Listing } from '@tranca/web/server'
 import type { OpenRow } from '../../api/numbers.ts'
 import type { Doubt, Gap } from '../names.ts'
 import { rowId } from '../row-id.ts'
-import { textOf } from './plan-view.ts'
+import { inBothLanguages } from './plan-view.ts'
 
 /** A number is in doubt during each transaction. Its client settles that without anybody's help. */
 const TRANSACTION_MS = 60_000
@@ -53,12 +53,6 @@ export function openRows(
   gaps: readonly Gap[],
   nowMs: number,
 ): OpenRow[] {
-  // Nobody may be asked to declare numbers that are probably on documents.
-  const unknown = new Set(
-    plans.flatMap(({ namespace, open }) =>
-      open.filter(({ code }) => code === 'unknownUse').map((item) => counterKey(namespace, item)),
-    ),
-  )
   const single = [
     ...doubts
       .filter(
@@ -66,12 +60,8 @@ export function openRows(
           document !== DATABASE_BEHIND && (database === undefined || nowMs - sinceMs > TRANSACTION_MS),
       )
       .map(doubtRow),
-    ...gaps
-      .filter(
-        (gap) =>
-          gap.kind !== 'lost' || gap.filing !== undefined || !unknown.has(counterKey(gap.namespace, gap)),
-      )
-      .map(gapRow),
+    // The plans have a row for each held counter, and for the numbers whose use is unknown since a restore.
+    ...gaps.filter(({ withheld }) => withheld !== 'held' && withheld !== 'unknown').map(gapRow),
     ...plans.flatMap(heldRows),
   ]
   const listed = new Set(single.map((row) => row.kind + counterKey(row.namespace, row)))
@@ -94,7 +84,7 @@ function plannedRows({ namespace, open }: SettlementPlan, listed: ReadonlySet<st
     .filter((item) => !listed.has(sameAs[item.code] + counterKey(namespace, item)))
     .map((item) => {
       const { code, name = '', scope = NO_SCOPE } = item
-      const text = { en: textOf(item, 'en'), 'pt-BR': textOf(item, 'pt-BR') }
+      const text = inBothLanguages(item)
       return {
         kind: 'planned',
         id: rowId(namespace, JSON.stringify(item)),
@@ -131,16 +121,10 @@ function doubtRow(doubt: Doubt): OpenRow {
 function gapRow(gap: Gap): OpenRow {
   const { id, namespace, name, scope, wallMs, utcOffsetMinutes } = gap
   const month = new Date(wallMs + utcOffsetMinutes * 60_000).toISOString().slice(0, 7)
-  return {
-    kind: kindOf(gap),
-    id: `gap-${id}`,
-    namespace,
-    name,
-    scope,
-    month,
-    gap,
-    ...(isToFile(gap) && { dueMs: dueMs(gap) }),
-  }
+  const row = { id: `gap-${id}`, namespace, name, scope, month, ...(isToFile(gap) && { dueMs: dueMs(gap) }) }
+  if (gap.withheld !== 'document') return { kind: kindOf(gap), ...row, gap }
+  const code = 'withheld.document'
+  return { kind: 'planned', ...row, code, text: inBothLanguages({ ...gap, code }) }
 }
 
 function kindOf(gap: Gap): Extract<OpenRow, { gap: Gap }>['kind'] {

@@ -61,3 +61,8 @@ export function lastNumbersOf({ questions }: SettlementPlan): LastNumber[] {
       hasEvidence: line!.code !== 'noEvidence',
     }))
 }
+
+export const inBothLanguages = (line: Parameters<typeof textOf>[0]) => ({
+  en: textOf(line, 'en'),
+  'pt-BR': textOf(line, 'pt-BR'),
+})
