@@ -183,7 +183,7 @@ async function gaps(context: Context, options: GapsOptions, name: string): Promi
           gap.from,
           gap.to,
           gap.filing?.state === 'used' ? undefined : out.word(gap.kind),
-          gap.filing === undefined ? undefined : out.word(`filing.${gap.filing.state}`),
+          gap.withheld !== undefined && gap.withheld !== 'exempt' ? out.word('withheld') : gap.filing && out.word(`filing.${gap.filing.state}`),
           formatMoment(gap.wallMs),
           gap.owner,
           gapReasonText(gap.reason, context.texts.language),

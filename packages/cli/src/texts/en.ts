@@ -650,6 +650,7 @@ export const en = {
   'word.range.expired': 'expired',
   'word.range.atSite': 'at its site',
   'word.range.offered': 'waits for its site',
+  'word.withheld': 'withheld',
   'word.filing.exported': 'exported',
   'word.filing.filed': 'filed',
   'word.filing.accepted': 'accepted',

@@ -664,6 +664,7 @@ export const ptBr: Readonly<Record<TextKey, string>> = {
   'word.range.expired': 'vencida',
   'word.range.atSite': 'na filial',
   'word.range.offered': 'espera a filial',
+  'word.withheld': 'bloqueada',
   'word.filing.exported': 'exportada',
   'word.filing.filed': 'transmitida',
   'word.filing.accepted': 'aceita',

@@ -150,7 +150,7 @@ await t.test('a number is never issued before an administrator has said up to wh
     'what was reserved or had come back is not issued again, nor what was lost',
   )
   t.equal(gaps[0]?.client, 'maria')
-  t.match(gaps[1], { reason: `restored from index ${world.ledger.index}: largest in the ERP`, owner: 'adm' })
+  t.match(gaps[1], { reason: `restoredFromIndex: ${world.ledger.index}: largest in the ERP`, owner: 'adm' })
 })
 
 await t.test('a number in doubt stays in doubt, and never becomes free', async (t) => {

@@ -1,7 +1,9 @@
 // Needs: cluster
+import { reconcile } from '@tranca/client'
 import t from 'tap'
 import type { CounterRow, FoundNumber, OpenRow } from '../src/api/numbers.ts'
 import { uploadLimits } from '../src/api/settlement.ts'
+import { openRows } from '../src/server/numbers/open-rows.ts'
 import { invoice, listOf, playIncident, signIn } from './incident.ts'
 
 t.setTimeout(600_000)
@@ -125,10 +127,9 @@ await t.test('two files, one of them in UTF-16, put the numbers right', async (t
 
 await t.test('only the number without a document is declared', async (t) => {
   const [
-    {
-      gap: { id, name, scope },
-    },
+    { gap },
   ] = (await viewer('open?status=open')).rows
+  const { id, name, scope } = gap
   const body = {
     namespace,
     name,
@@ -142,6 +143,15 @@ await t.test('only the number without a document is declared', async (t) => {
   }
   t.equal((await viewer('declarations', body)).status, 403)
   t.equal((await keyUser('declarations', { ...body, model: undefined })).status, 400, 'the model is needed')
+  const compare = (numbers: readonly number[]) =>
+    asErp((session) => reconcile(session, name, () => numbers, { branch: scope.branch }))
+  await compare([1, 2, 3, 4, 5, 6])
+  t.strictSame(await openKinds(), ['planned', 'planned'], 'a gap with a document is not offered')
+  const { files, withheld } = await keyUser('declarations', body)
+  t.strictSame(files, [])
+  t.match(withheld, [{ 'pt-BR': /^nf\/0101: não é possível inutilizar 0000004, .*achou um documento/ }])
+  t.strictSame(openRows([], [], [{ ...gap, withheld: 'held' }], 0), [], 'nor is one of a held counter')
+  await compare([1, 2, 3, 5, 6])
   const { 0: file, 1: second } = (await keyUser('declarations', body)).files
   t.match(file.xml, '<nNFIni>4</nNFIni><nNFFin>4</nNFFin><xJust>Numeração não utilizada ')
   t.equal(second, undefined)
