@@ -161,27 +161,32 @@ await t.test('a number that is in doubt already takes the key of its document', 
   }
 })
 
-await t.test('earlier numbers and a jump raise no alarm, but a second counter does', async (t) => {
-  const moved = counter('moved')
-  await moved.set('000100')
-  await moved.use(2)
-  await moved.set('000200')
-  await moved.use(1)
-  const documents = [7, 50, 101, 102, 150, 200, 201]
-  t.strictSame(shown(await compare('moved', documents)), [])
-  t.strictSame(shown(await compare('moved', [102, 201])), ['lost 000101'])
-  const blind = await reconcile(withoutFirst, 'moved', () => [102, 201], { graceMs: 0 })
-  t.strictSame(shown(blind), ['lost 000101'], 'also if the counter does not know its first number')
-  for (const value of ['000202', '000204']) {
-    await moved.set(value)
+await t.test(
+  'earlier numbers raise no alarm; without declarations, a jump does only if it is repeated',
+  async (t) => {
+    const moved = counter('moved')
+    await moved.set('000100')
+    await moved.use(2)
+    await moved.set('000200')
     await moved.use(1)
-  }
-  t.strictSame(shown(await compare('moved', [101, 102, 200, 201, 202, 203, 204, 205])), [
-    'neverIssued 000200',
-    'neverIssued 000202',
-    'neverIssued 000204',
-  ])
-})
+    const documents = [7, 50, 101, 102, 150, 200, 201]
+    t.strictSame(shown(await compare('moved', documents)), ['inGap 000150', 'inGap 000200'])
+    await tranca(['sequence', 'configure', 'moved', '--declare-gaps', 'no'], here)
+    t.strictSame(shown(await compare('moved', documents)), [])
+    t.strictSame(shown(await compare('moved', [102, 201])), ['lost 000101'])
+    const blind = await reconcile(withoutFirst, 'moved', () => [102, 201], { graceMs: 0 })
+    t.strictSame(shown(blind), ['lost 000101'], 'also if the counter does not know its first number')
+    for (const value of ['000202', '000204']) {
+      await moved.set(value)
+      await moved.use(1)
+    }
+    t.strictSame(shown(await compare('moved', [101, 102, 200, 201, 202, 203, 204, 205])), [
+      'neverIssued 000200',
+      'neverIssued 000202',
+      'neverIssued 000204',
+    ])
+  },
+)
 
 await t.test('numbers in flight raise no alarm, also a low one that is issued late', async (t) => {
   const busy = counter('busy')

@@ -55,7 +55,8 @@ t.test('a wrong hold and wrong gaps of level 6 are put right', async (t) => {
 })
 
 t.test('a gap that the authority may know waits until it is reopened, and keeps its protocol', async (t) => {
-  const { world, documented, report, file } = upgraded()
+  const { world, send, documented, report, file } = upgraded()
+  granted(send({ op: 'sequence.set', ...about, value: text(12), reason }))
   file('exported')
   t.equal(granted(documented(1, 10)).count, 0)
   file('accepted', '135')

@@ -126,9 +126,7 @@ await t.test('two files, one of them in UTF-16, put the numbers right', async (t
 })
 
 await t.test('only the number without a document is declared', async (t) => {
-  const [
-    { gap },
-  ] = (await viewer('open?status=open')).rows
+  const [{ gap }] = (await viewer('open?status=open')).rows
   const { id, name, scope } = gap
   const body = {
     namespace,
@@ -146,11 +144,11 @@ await t.test('only the number without a document is declared', async (t) => {
   const compare = (numbers: readonly number[]) =>
     asErp((session) => reconcile(session, name, () => numbers, { branch: scope.branch }))
   await compare([1, 2, 3, 4, 5, 6])
-  t.strictSame(await openKinds(), ['planned', 'planned'], 'a gap with a document is not offered')
   const { files, withheld } = await keyUser('declarations', body)
   t.strictSame(files, [])
   t.match(withheld, [{ 'pt-BR': /^nf\/0101: não é possível inutilizar 0000004, .*achou um documento/ }])
-  t.strictSame(openRows([], [], [{ ...gap, withheld: 'held' }], 0), [], 'nor is one of a held counter')
+  const offered = (withheld: string) => openRows([], [], [{ ...gap, withheld }], 0).map(({ kind }) => kind)
+  t.strictSame(['document', 'held', 'unknown'].map(offered), [['planned'], [], []], 'none is offered')
   await compare([1, 2, 3, 5, 6])
   const { 0: file, 1: second } = (await keyUser('declarations', body)).files
   t.match(file.xml, '<nNFIni>4</nNFIni><nNFFin>4</nNFFin><xJust>Numeração não utilizada ')
