@@ -183,7 +183,9 @@ async function gaps(context: Context, options: GapsOptions, name: string): Promi
           gap.from,
           gap.to,
           gap.filing?.state === 'used' ? undefined : out.word(gap.kind),
-          gap.withheld !== undefined && gap.withheld !== 'exempt' ? out.word('withheld') : gap.filing && out.word(`filing.${gap.filing.state}`),
+          gap.withheld !== undefined && gap.withheld !== 'exempt'
+            ? out.word('withheld')
+            : gap.filing && out.word(`filing.${gap.filing.state}`),
           formatMoment(gap.wallMs),
           gap.owner,
           gapReasonText(gap.reason, context.texts.language),
@@ -313,10 +315,10 @@ async function exportDeclarations(
   } as const
   checkIssuer(issuer)
   const max = wholeNumber('--max', options.max, 1, 10_000) ?? 1_000
+  const { again = false, lost = false } = options
   const isOpen = (gap: Listed) =>
-    isToFile({ ...gap, mustFile: true }) && (options.again === true || gap.filing?.state !== 'exported')
-  const mayExport = ({ withheld }: Listed) =>
-    withheld === undefined || (withheld === 'unknown' && options.lost === true)
+    isToFile({ ...gap, mustFile: true }) && (again || gap.filing?.state !== 'exported')
+  const mayExport = ({ withheld }: Listed) => withheld === undefined || (withheld === 'unknown' && lost)
   const open = [...holes.records, ...holes.free].filter(isOpen)
   const due = holes.records.filter(isOpen).filter(mayExport)
   const free = holes.free.filter(mayExport)

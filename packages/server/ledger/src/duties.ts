@@ -43,7 +43,7 @@ import { clusterCutOff, noteInterruption } from './recovery/interruptions.ts'
 import { marksBegun, noteTerm } from './recovery/lineage.ts'
 import { clusterSetBack } from './recovery/set-back.ts'
 import { DONE } from './result.ts'
-import { convertGapReasons } from './sequence/gap-reasons.ts'
+import { convertGapReasons } from './sequence/upgrade.ts'
 import { sessionExpire } from './session/expire.ts'
 
 /** Applies the command with which a leader begins its Raft term. The ledger stores the term of that log entry. */

@@ -655,7 +655,7 @@ export const mutants: readonly Mutant[] = [
     id: 'restored-new-counters-not-held',
     bug: 'after a restore a sequence that began in what was lost begins again',
     file: `${src}/recovery/hold.ts`,
-    find: 'core.loss = { index, wallMs, by, accepted: [], ...(setBack && { setBack }) }',
+    find: 'core.loss = { index, wallMs, ...since, by, accepted: [], ...(setBack && { setBack }) }',
     replace: '',
     catchers: ['table:ledger/restored', 'table:ledger/model'],
   },
