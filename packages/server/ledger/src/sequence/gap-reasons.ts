@@ -1,6 +1,6 @@
 /**
- * The reason texts of the gap records that the ledger creates itself. Like a reason that a person enters, each text is
- * part of the signed report for auditors. Members compare their rows, so a new wording needs a new feature level.
+ * The reasons of the gap records that the ledger creates itself, in the words of feature level 9. Later levels store
+ * their codes from `codedGapReason`. Members compare their rows, so these words must not change.
  */
 export const gapReasons = {
   restored: (index: number, reason: string): string => `restored from index ${index}: ${reason}`,
