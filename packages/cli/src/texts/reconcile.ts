@@ -35,7 +35,7 @@ export const reconcileEn = {
   'reconcile.badEmptyCells': "--empty-cells is '{text}', expected above or empty",
   'reconcile.answers': 'These options give the same answers without a question:',
   'option.reconcileStatus':
-    'what a word of the status column means: document, voided, rejected or unanswered; may be repeated',
+    'what a word of the status column means: document, voided, rejected, unanswered or contingency; may be repeated',
   'reconcile.badStatus': "--status is '{text}', expected WORD=STATE with one of these states: {states}",
   'option.reconcileSheet': 'the sheet of a workbook that has the documents',
   'option.reconcileGrace':
@@ -219,7 +219,7 @@ export const reconcilePtBr: Readonly<Record<keyof typeof reconcileEn, string>> =
   'reconcile.badEmptyCells': "--empty-cells é '{text}', esperava-se above ou empty",
   'reconcile.answers': 'Estas opções dão as mesmas respostas sem perguntas:',
   'option.reconcileStatus':
-    'o que significa uma palavra da coluna de situação: document, voided, rejected ou unanswered; pode ser repetida',
+    'o que significa uma palavra da coluna de situação: document, voided, rejected, unanswered ou contingency; pode ser repetida',
   'reconcile.badStatus': "--status é '{text}', esperava-se PALAVRA=ESTADO com um destes estados: {states}",
   'option.reconcileSheet': 'a aba da planilha que tem os documentos',
   'option.reconcileGrace':

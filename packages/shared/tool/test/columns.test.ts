@@ -209,6 +209,26 @@ await t.test('a status gives its row a state', async (t) => {
     await t.rejects(read(file), /may be the status/)
 })
 
+await t.test('an invoice from contingency keeps its number, wherever the row shows that', async (t) => {
+  const offline = `${keyOf(2, 1).slice(0, 34)}9${keyOf(2, 1).slice(35)}`
+  for (const [title, usual, special] of [
+    ['Chave', keyOf(1, 1), offline],
+    ['tpEmis', '7', '9'],
+    ['Tipo de Emissão', 'Contingência SVC-AN', 'Contingência off-line'],
+    ['Contingência', 'Não', 'Sim'],
+  ]) {
+    const file = table(
+      `Numero;Situação;${title}`,
+      `1;Rejeitada;${usual}|2;Rejeitada;${special}|3;Autorizada;${special}`,
+    )
+    t.equal(await rowsOf(file, answering('noneMatters')), '1/rejected 2/contingency 3', title)
+  }
+  t.equal(
+    await rowsOf(table('Numero;cStat', '1;100|2;467|3;Em contingência')),
+    '1 2/contingency 3/contingency',
+  )
+})
+
 await t.test('an unknown status is never guessed', async (t) => {
   const approved = table('Numero;Status NF-e', '1;Aprovada|2;Rejeitada|3;Estornada')
   await t.rejects(read(approved), /--status Aprovada=STATE --status Estornada=STATE/)

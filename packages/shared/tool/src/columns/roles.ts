@@ -30,7 +30,13 @@ export type Places = Partial<Record<Role | 'period' | 'sequence' | 'protocol', n
 export type ColumnChoices = { readonly [Name in Role]?: string | undefined }
 
 /** The states that a person can give to an unknown word of the status column. */
-export const WORD_STATES = ['document', 'voided', 'rejected', 'unanswered'] as const satisfies RowState[]
+export const WORD_STATES = [
+  'document',
+  'voided',
+  'rejected',
+  'unanswered',
+  'contingency',
+] as const satisfies RowState[]
 export type WordState = (typeof WORD_STATES)[number]
 
 /** A column that is not read, although it may hold something that changes the result, such as the series or the status. */
@@ -131,8 +137,14 @@ export function modelOf(cell: string): string | undefined {
   )
 }
 
-/** Where the parts of an invoice's access key are. `numbering` is the issuer, the model and the series together. */
-const KEY_PARTS = { issuer: [6, 20], model: [20, 22], series: [22, 25], numbering: [6, 25] } as const
+/** Where the parts of an invoice's access key are. `numbering` is the issuer, the model and the series together. `kind` is `tpEmis`. */
+const KEY_PARTS = {
+  issuer: [6, 20],
+  model: [20, 22],
+  series: [22, 25],
+  numbering: [6, 25],
+  kind: [34, 35],
+} as const
 const KEY_LENGTH = 44
 
 /** Returns a part of an invoice's access key (chave de acesso), or undefined if the cell holds no key. */

@@ -1,5 +1,6 @@
 import { excerpt } from '../documents/choice.ts'
 import type { RowState } from '../documents/row-state.ts'
+import { plainTitle } from '../read-table.ts'
 import type { Groups } from './groups.ts'
 import { Items } from './items.ts'
 import type { TableOptions } from './options.ts'
@@ -13,6 +14,7 @@ import {
   type NumberingRole,
   type Places,
 } from './roles.ts'
+import { showsContingency } from './status.ts'
 import type { StatusWords } from './status-words.ts'
 import { refusal, say } from './texts.ts'
 import { ColumnWatch } from './watch.ts'
@@ -118,6 +120,9 @@ export class DocumentRows {
           words.known(word, title) ??
           (isCompared && !isTrial ? await words.learn(word, row.line, title) : undefined)
         if (state !== undefined && state !== 'document') row.taxState = state
+        const isUnsent = state === 'rejected' || state === 'unanswered'
+        if (isUnsent && titles.some((one, at) => showsContingency(plainTitle(one), cells.cellAt(at))))
+          row.taxState = 'contingency'
         if (state === 'voided' && protocol !== undefined && PROTOCOL.test(cells.cellAt(protocol)))
           row.taxProtocol = cells.cellAt(protocol)
       }

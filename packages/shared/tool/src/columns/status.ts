@@ -1,6 +1,6 @@
-import { proofOf } from '../documents/invoice-status.ts'
+import { contingencyOf, proofOf } from '../documents/invoice-status.ts'
 import { plainTitle } from '../read-table.ts'
-import type { WordState } from './roles.ts'
+import { accessKeyPart, type WordState } from './roles.ts'
 
 /**
  * The known status words for each state. Each pattern must match the whole cell, because a phrase such as `Inutilização
@@ -15,6 +15,7 @@ const WORDS: readonly (readonly [WordState, RegExp])[] = [
     'voided',
     /^(?:(?:numero |numeracao )?inutilizad[ao]|inutilizacao(?: de numero)? (?:homologad|autorizad)[ao]|voided)$/,
   ],
+  ['contingency', /^(?:(?:emitid[ao] )?em )?contingencia(?: off-?line)?$|^epec(?: autorizado)?$/],
   // A rejection that mentions a duplicate, voiding, cancellation or denial does not match, because the tax authority
   // may already have that number.
   ['rejected', /^(?:rejeitad[ao]|rejected|rejeicao(?:[: ](?!.*(?:duplic|inutiliz|cancel|deneg)).*)?)$/],
@@ -57,6 +58,7 @@ export function stateOf(cell: string, title = ''): WordState | undefined {
  */
 function stateOfCode(code: string | undefined): WordState | undefined {
   if (code === undefined) return undefined
+  if (contingencyOf(undefined, { status: code, isToEpec: false, model: 55 })) return 'contingency'
   const [proof, other] = [true, false].map((fact) =>
     proofOf(code, { hasProtocol: fact, isOneNumber: fact, isVoiding: fact || code === VOIDED_CODE }),
   )
@@ -74,4 +76,22 @@ export function isTaxStatus(title: string, values: readonly string[]): boolean {
   // Payments and orders are rejected too, so that word counts only under a title that names the invoice.
   const isRejection = (value: string) => /nf|nota|ct-?e/.test(title) && stateOf(value, title) === 'rejected'
   return STATUS_TITLE.test(title) && values.some((value) => isFiscal(value) || isRejection(value))
+}
+
+/** Titles of a column with the kind of issue (`tpEmis`), and of one that says yes or no to contingency. */
+const KIND_TITLE = /^(?:tp|tipo|forma)[ ._]*(?:de )?emis/
+const CONTINGENCY = /conting|epec|off-?line/
+
+/**
+ * Returns true if a cell shows that its row's invoice was issued in contingency, so that its number is used whatever the
+ * tax authority has answered. The virtual authority (SVC) answers at once, and so does not count.
+ *
+ * @param title the column's title, in lower case and without accents
+ */
+export function showsContingency(title: string, cell: string): boolean {
+  const value = plainTitle(cell)
+  const kind = accessKeyPart(cell, 'kind') ?? (KIND_TITLE.test(title) ? /^\d\b/.exec(value)?.[0] : undefined)
+  if (kind !== undefined) return contingencyOf(kind) !== undefined
+  if (CONTINGENCY.test(title)) return !/^(?:|n|nao|no|false|0|-|normal)$/.test(value)
+  return CONTINGENCY.test(value) && !value.includes('svc')
 }

@@ -36,10 +36,10 @@ const sentences = catalog(
     empty: 'Such a row has no {role}',
     word: 'line {line} has the unknown status \'{word}\' in the column "{title}"',
     noWord: 'line {line} has no status in the column "{title}"',
-    wordQuestion: 'What does it mean that {text}?',
+    wordQuestion: 'In the table, {text}. What does that mean?',
     wordOption: '--status {word:arg}=STATE',
     wordAdvice:
-      '{words:clauses}. Say what that means, with {options:words}. STATE is document (authorized, canceled or denied), voided, rejected or unanswered. If the column is not about the tax authority, say --status-column none',
+      '{words:clauses}. Say what that means, with {options:words}. STATE is document (authorized, canceled or denied), voided, rejected, unanswered or contingency. If the column is not about the tax authority, say --status-column none',
     taken: '{role} "{title}"',
     late: 'the first rows were read without the column "{title}": repeat the run with {flag} {title:arg}',
     repeats:
@@ -59,6 +59,7 @@ const sentences = catalog(
     voided: 'The number is voided (inutilizada)',
     rejected: 'The invoice was rejected',
     unanswered: 'The invoice was not sent, or has no answer yet',
+    contingency: 'The invoice was issued in contingency, and is not authorized yet',
     onlyTables: '{flag} has no effect: it applies only to tables.',
     onlyWorkbooks: '{flag} has no effect: it applies only to workbooks.',
     noColumn: '{flag} has no effect: no column of {file} is read as the {role}.',
@@ -98,10 +99,10 @@ const sentences = catalog(
     empty: 'Tal linha não tem {role}',
     word: 'a linha {line} tem a situação desconhecida \'{word}\' na coluna "{title}"',
     noWord: 'a linha {line} não tem situação na coluna "{title}"',
-    wordQuestion: 'O que significa isto: {text}?',
+    wordQuestion: 'Na tabela, {text}. O que isso significa?',
     wordOption: '--status {word:arg}=ESTADO',
     wordAdvice:
-      '{words:clauses}. Informe o significado, com {options:words}. ESTADO é document (autorizada, cancelada ou denegada), voided (inutilizada), rejected (rejeitada) ou unanswered (sem resposta). Se a coluna não trata da SEFAZ, informe --status-column none',
+      '{words:clauses}. Informe o significado, com {options:words}. ESTADO é document (autorizada, cancelada ou denegada), voided (inutilizada), rejected (rejeitada), unanswered (sem resposta) ou contingency (em contingência). Se a coluna não trata da SEFAZ, informe --status-column none',
     taken: '{role} "{title}"',
     late: 'as primeiras linhas foram lidas sem a coluna "{title}": repita a execução com {flag} {title:arg}',
     repeats:
@@ -121,6 +122,7 @@ const sentences = catalog(
     voided: 'O número foi inutilizado',
     rejected: 'A nota foi rejeitada',
     unanswered: 'A nota não foi enviada, ou ainda não tem resposta',
+    contingency: 'A nota foi emitida em contingência, e ainda não foi autorizada',
     onlyTables: '{flag} não tem efeito: vale só para tabelas.',
     onlyWorkbooks: '{flag} não tem efeito: vale só para planilhas com abas.',
     noColumn: '{flag} não tem efeito: nenhuma coluna de {file} é lida como {role}.',
