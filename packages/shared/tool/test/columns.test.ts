@@ -221,7 +221,7 @@ await t.test('an invoice from contingency keeps its number, wherever the row sho
       `Numero;Situação;${title}`,
       `1;Rejeitada;${usual}|2;Rejeitada;${special}|3;Autorizada;${special}`,
     )
-    t.equal(await rowsOf(file, answering('noneMatters')), '1/rejected 2/contingency 3', title)
+    t.equal(await rowsOf(file, answering('noneMatters')), '1/rejected 2/contingency 3', file)
   }
   t.equal(
     await rowsOf(table('Numero;cStat', '1;100|2;467|3;Em contingência')),
