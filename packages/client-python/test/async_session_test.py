@@ -183,6 +183,21 @@ class Numbers(unittest.IsolatedAsyncioTestCase):
         self.assertEqual(await self.settled(), ("01,02", 0))
         self.assertIs(self.tranca.numbers(self.engine), numbers)
 
+    async def test_a_program_starts_while_its_database_is_down(self) -> None:
+        def refuse(*_: object) -> None:
+            raise ConnectionRefusedError("the database is starting up")
+
+        # The pool keeps the application's connection, and the client's own connection is refused.
+        event.listen(self.engine.sync_engine, "do_connect", refuse)
+        with self.assertLogs("tranca"):
+            await asyncio.to_thread(self.tranca.numbers, self.engine)
+        with self.assertRaisesRegex(TrancaError, "is starting up") as caught:
+            await self.post()
+        self.assertEqual(caught.exception.code, "database")
+        event.remove(self.engine.sync_engine, "do_connect", refuse)
+        await self.post()
+        self.assertEqual(await self.settled(), ("01", 0))
+
     async def test_two_tasks_on_one_session_fail_and_lose_no_number(self) -> None:
         await self.post()
         # SQLAlchemy notices the second task only while the first one opens a connection.

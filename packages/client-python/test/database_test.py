@@ -616,6 +616,49 @@ class Cases(unittest.TestCase):
             thread.join()
         self.assertEqual(ids, self.column("SELECT reservation FROM tranca_numbers WHERE counter = '#database'") * 4)
 
+    def test_a_program_starts_while_its_database_is_down(self) -> None:
+        def refuse() -> Any:
+            raise ConnectionRefusedError("the database is starting up")
+
+        def broken() -> Any:
+            connection = self.connect()
+            connection.close()
+            return connection
+
+        for at, (fault, is_pool) in enumerate([(refuse, False), (refuse, True), (broken, False)], 1):
+            current = [fault]
+
+            def connect(current: list[Any] = current) -> Any:
+                return current[0]()
+
+            with self.assertLogs("tranca") as logs:
+                numbers = self.client.numbers(SimpleNamespace(get_connection=connect) if is_pool else connect)
+            self.assertRegex(logs.output[0], "cannot open the table tranca_numbers: .+ Draws fail until")
+            with self.fails("database"), numbers.transaction():
+                self.fail("the transaction has begun")
+            current[0] = self.connect
+            with numbers.transaction() as tx:
+                self.assertEqual(int(tx.draw(self.nf).value), at)
+        with self.assertRaises(KeyError):
+            self.client.numbers(lambda: os.environ["NO_SUCH_DATABASE_URL"])
+
+    def test_a_database_that_comes_up_is_settled_without_a_draw(self) -> None:
+        self.numbers.draw(self.db, self.nf)
+        self.db.commit()
+        self.client.close()
+        self.client = tranca.connect(ADDRESSES, self.namespace)
+        self.addCleanup(self.client.close)
+        failures = [ConnectionRefusedError("the database is starting up")]
+
+        def connect() -> Any:
+            if failures:
+                raise failures.pop()
+            return self.connect()
+
+        with self.assertLogs("tranca"):
+            self.client.numbers(connect)
+        self.until(lambda: self.state("000001") == "confirmed")
+
     def test_a_table_with_other_columns_is_reported(self) -> None:
         query(self.db, "DROP TABLE tranca_numbers")
         query(self.db, "CREATE TABLE tranca_numbers (other INTEGER)")

@@ -161,6 +161,9 @@ def _read_or_create(connection: Connection, dialect: Dialect) -> Identity:
             return identity
     except Exception as error:  # Each driver has its own errors.
         errors.append(error)
+    # If even a statement without the table fails, the connection is broken, and the driver's error says more.
+    if (broken := attempt(connection, "SELECT 1" if dialect is GENERIC else dialect.detect)) is not None:
+        raise errors[0] or broken
     raise TrancaError("tableMissing", f"cannot read or create the table tranca_numbers: {_causes(errors)}")
 
 

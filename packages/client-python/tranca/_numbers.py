@@ -17,13 +17,12 @@ from ._enclosing import KnownTransaction, enclosing, enter, must_hold_locks
 from ._epoch import Epoch
 from ._identity import must_be_idle, state_of
 from ._mistakes import NotInTransaction, TransactionEnded, describe, nested_transaction, transaction_lost
+from ._opening import Opening
 from ._sequence import Sequence, sequence_of
 from ._server import is_file
 from ._settler import DrawnNumber, Settler
-from ._source import Source
 from ._steps import Future
 from ._table import BLOCK_MAX, Row, Table
-from ._table_check import TableCheck
 from ._threads import log
 from ._transaction import Attempt
 from .errors import Refused, TrancaError
@@ -73,13 +72,21 @@ class Transaction:
 class Numbers:
     """The result of `Client.numbers`. All threads may use it."""
 
-    def __init__(self, session: Caller, source: Source, table: Table, check: TableCheck | None = None) -> None:
+    def __init__(self, session: Caller, opening: Opening) -> None:
         self._session = session
-        self._source = source
-        self._table = table
-        self._settler = Settler(session, table, source, check or TableCheck(session))
+        self._opening = opening
+        self._source = opening.source
         # The latest result of `draw` on each connection, by its `id`.
         self._latest: WeakValueDictionary[int, DrawnNumber] = WeakValueDictionary()
+
+    @property
+    def _settler(self) -> Settler:
+        """Raises `database` if the database has not answered since `numbers()`."""
+        return self._opening.settler or self._opening.finish()
+
+    @property
+    def _table(self) -> Table:
+        return self._settler.table
 
     @contextmanager
     def transaction(self, connection: Connection | None = None) -> Iterator[Transaction]:
@@ -93,6 +100,7 @@ class Numbers:
             tx.connection.execute("INSERT INTO invoice VALUES (?)", (number.text,))
         """
         answers: list[Future] = []
+        settler = self._settler
         try:
             with ExitStack() as stack:
                 attempt = self._enter(stack, connection)
@@ -113,7 +121,7 @@ class Numbers:
                     raise
                 self._settle(transaction, stack, answers)
         finally:
-            self._settler.wait_for_answer(*answers)
+            settler.wait_for_answer(*answers)
 
     def draw(self, connection: Connection, sequence: Sequence | str, after: str | None = None, **options: Any) -> DrawnNumber:
         """Draws a number inside a transaction that the application or its framework has begun. Call `number.verify()` before

@@ -70,6 +70,7 @@ def _opener(using: str) -> PoolOpener:
         connection = connections.create_connection(using)
         options = {name: value for name, value in connection.settings_dict["OPTIONS"].items() if name != "pool"}
         connection.settings_dict = {**connection.settings_dict, "OPTIONS": options}
+        connection.ensure_connection()
         return connection
 
     return PoolOpener(lambda: connections.create_connection(using), beside_pool)
