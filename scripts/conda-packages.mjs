@@ -29,6 +29,12 @@ const programs = {
     folders: ['bin'],
     staysOffPath: true,
   },
+  // The folder has what the guide for Django installs, and what builds the wheel.
+  'django-site': {
+    specs: ['gunicorn=25.3.0', 'django=6.0.3', 'python=3.12', 'psycopg=3.3.3', 'pip', 'setuptools'],
+    folders: ['bin'],
+    staysOffPath: true,
+  },
   // Debian's mysqld is MariaDB.
   mysql8: { specs: ['mysql-server=8.4.2', 'mysql-client=8.4.2'], folders: ['bin'], staysOffPath: true },
   // Before version 15, PostgreSQL keeps its statistics in files of another process.

@@ -11,6 +11,7 @@ from functools import partial
 from typing import Any
 
 from ._databases import Databases
+from ._durations import Duration
 from ._gateway import EmergencyGateway, Endpoint
 from ._lock import HeldLock
 from ._lock_call import INHERITED, LockCall
@@ -70,7 +71,7 @@ class BaseConnector(Block):
         *,
         user: str = "",
         mode: str = "exclusive",
-        wait_ms: float = WAIT_FOREVER,
+        wait_ms: Duration = WAIT_FOREVER,
         priority: int = 0,
         company: str | None = None,
         branch: str | None = None,

@@ -6,6 +6,7 @@ Each is a context manager, and is given back at the end of its block. Each knows
 from __future__ import annotations
 
 from collections.abc import Callable
+from datetime import timedelta
 from typing import Any
 
 from ._holdings import Holding
@@ -44,9 +45,9 @@ class Losable:
         end.listen(lambda: None if end.result is None else call_back(callback, end.result))
 
     @call
-    def wait_lost(self, timeout: float | None = None) -> Steps[bool]:
+    def wait_lost(self, timeout: float | timedelta | None = None) -> Steps[bool]:
         """True: it is lost. False: it was given back, or `timeout` seconds are over."""
-        yield self._ended, timeout
+        yield self._ended, timeout.total_seconds() if isinstance(timeout, timedelta) else timeout
         return self.loss_reason is not None
 
 

@@ -8,6 +8,7 @@ from dataclasses import dataclass
 from itertools import takewhile
 from typing import TYPE_CHECKING, Any, TypeVar
 
+from ._durations import Duration, to_ms
 from ._enclosing import Enclosing, enclosing, must_be_outside
 from ._held import LockGrant
 from ._lock import HeldLock
@@ -33,7 +34,7 @@ class LockCall:
     owner: Owner
     names: list[str]
     mode: str
-    wait_ms: float
+    wait_ms: Duration
     priority: int
     within: HeldLock | None
     guards_rows: bool
@@ -48,7 +49,7 @@ class LockCall:
             raise ValueError(f"names: {self.names!r}, expected texts")
         if self.mode not in ("exclusive", "shared"):
             raise ValueError(f"mode: {self.mode!r}, expected exclusive or shared")
-        if not isinstance(self.wait_ms, (int, float)):
+        if not isinstance(to_ms(self.wait_ms), (int, float)):
             raise ValueError(f"wait_ms: {self.wait_ms!r}, expected a number")
         if not (self.within is None or self.within is INHERITED or isinstance(self.within, HeldLock)):
             raise ValueError(f"within: {type(self.within).__name__}, expected the lock that `with ... as lock` binds, or None")

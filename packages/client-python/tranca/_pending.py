@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING, Any
 
 from . import _contract
 from ._clock import Moment
+from ._durations import with_ms
 from ._msgpack import pack
 from ._steps import Future
 
@@ -63,7 +64,7 @@ class Pending(Future):
 
     def write(self, fields: dict[str, Any]) -> None:
         """Before the first sending, so that a request that is sent again has the same bytes."""
-        self.fields = _with_whole_wait(fields)
+        self.fields = _with_whole_wait(with_ms(fields))
         self._body = self._packed()
 
     def _packed(self) -> tuple[int, bytes]:

@@ -8,6 +8,7 @@ from collections.abc import Callable
 from dataclasses import dataclass
 from typing import Any
 
+from ._durations import Duration, to_ms
 from ._steps import Runner, Steps, call
 
 DURATION_MIN_MS = 1_000
@@ -46,11 +47,12 @@ class Seat:
         self._about = about
 
     @call
-    def acquire(self, duration_ms: float) -> Steps[SeatGrant]:
+    def acquire(self, duration_ms: Duration) -> Steps[SeatGrant]:
         """Takes the seat, or keeps the one that the user has. The seat then ends `duration_ms` from now: 1 s to 7 days.
 
         The call costs one request, and waits in no queue. The cluster can refuse it for the same reasons as `Owner.license`.
         If the call fails in any other way, or is canceled, the cluster may still have granted the seat."""
+        duration_ms = to_ms(duration_ms)
         if not isinstance(duration_ms, (int, float)) or not DURATION_MIN_MS <= duration_ms <= DURATION_MAX_MS:
             raise ValueError(f"duration_ms: {duration_ms!r}, expected {DURATION_MIN_MS} to {DURATION_MAX_MS}")
         about = {} if self._about is None else {"about": self._about}

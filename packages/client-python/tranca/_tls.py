@@ -9,7 +9,7 @@ from pathlib import Path
 _SETTINGS = ("check_hostname", "verify_mode", "verify_flags", "options", "minimum_version", "maximum_version")
 
 
-def tls(ca: str | None = None, cert: str | None = None, key: str | None = None) -> ssl.SSLContext:
+def tls(ca: str | Path | None = None, cert: str | Path | None = None, key: str | Path | None = None) -> ssl.SSLContext:
     """How to meet a cluster with TLS 1.3: files in PEM. Without `ca`, the authorities of the system are believed."""
     files = _Files(ca, cert, key)
     context = files.load()
@@ -24,7 +24,7 @@ def current_context(context: ssl.SSLContext) -> tuple[ssl.SSLContext, str]:
 
 
 class _Files:
-    def __init__(self, ca: str | None, cert: str | None, key: str | None) -> None:
+    def __init__(self, ca: str | Path | None, cert: str | Path | None, key: str | Path | None) -> None:
         self._ca, self._cert, self._key = (None if name is None else os.path.abspath(name) for name in (ca, cert, key))
         self._loaded: tuple[list[bytes], ssl.SSLContext | None] = (self._read(), None)
 

@@ -7,6 +7,7 @@ from collections.abc import Iterable
 from typing import Any, Optional, Union
 
 from ._databases import Databases
+from ._durations import to_ms
 from ._line import DialOptions, host_and_port
 from ._lock_lease import LockLease
 from ._numbers import Numbers
@@ -57,6 +58,7 @@ class Client(Block):
         called from a thread of its own when the session is lost: end what rests on its locks. `standby`: a connection to
         each other member stays open, so that the next leader is there at once. Default: with `tls`.
         """
+        ttl_ms, lock_delay_ms, patience_ms = map(to_ms, (ttl_ms, lock_delay_ms, patience_ms))
         addresses = addresses.split(",") if isinstance(addresses, str) else addresses
         addresses = [address.strip() for address in addresses if address.strip()]
         if not addresses:
@@ -109,7 +111,8 @@ class Client(Block):
         """Numbers inside the transactions of the application's database. The same argument gives the same object again.
 
         `connect` is the driver's pool, SQLAlchemy's engine, or a function that opens a DB-API connection. The first call creates
-        the table `tranca_numbers` if it is missing, and starts to settle the numbers of processes that died."""
+        the table `tranca_numbers` if it is missing, and starts to settle the numbers of processes that died. If the database is
+        down, the call only warns, and draws raise `database` until it is back."""
         return self._databases.open(connect)
 
     @call

@@ -7,6 +7,7 @@ from collections.abc import Callable, Iterable
 from typing import Any, Optional, Union
 
 from ._chain import Chain
+from ._durations import with_ms
 from ._enclosing import is_entering
 from ._held import Code, Grant, Number, Permits
 from ._holdings import Holding
@@ -109,7 +110,7 @@ class Owner(Block):
         ERP: `license(module=7, user="ana")`."""
         wanted = {} if what is None else {"product": what} if isinstance(what, int) else {"feature": what}
         subject = {"user": user, "group": group, "company": company, "host": host}
-        session, holding, result = yield from self._hold("license.checkout", {**wanted, **subject, "waitMs": wait_ms, **more})
+        session, holding, result = yield from self._hold("license.checkout", {**wanted, **subject, "waitMs": wait_ms, **with_ms(more)})
         return Grant(session, self._runner, holding, {"owner": self.name, "grant": result["grant"]}, result)
 
     # -- numbers ---------------------------------------------------------------------------------------------
@@ -226,7 +227,7 @@ def full_names(names: Union[str, Iterable[str]], company: Optional[str], branch:
     return [f"{name}@{(company or '').strip(' ')}/{(branch or '').strip(' ')}" for name in names]
 
 
-def spec(kind="gapless", digits="decimal", width=9, start=None, **more):
+def spec(kind: str = "gapless", digits: str = "decimal", width: int = 9, start: Optional[str] = None, **more: Any) -> dict[str, Any]:
     """The definition of a sequence. `more`: `prefix`, `reset`, `reservationTtlMs` and others of the protocol. A new sequence
     with `reset` needs `utcOffsetMinutes`, such as -180 for Brasília."""
-    return {"kind": kind, "digits": digits, "width": width, "start": start or "1".rjust(width, "0"), **more}
+    return {"kind": kind, "digits": digits, "width": width, "start": start or "1".rjust(width, "0"), **with_ms(more)}
