@@ -1430,6 +1430,31 @@ OPERATIONS = {
         Row("feature", "product", "module", "user", "group", "company", "host"),
         Row("wasHeld"),
     ),
+    "seat.list": Operation(
+        109,
+        "read",
+        Row("session", "product", "after", "limit"),
+        Row(
+            (
+                "seats",
+                ListOf(
+                    Row(
+                        "user",
+                        "group",
+                        "company",
+                        "host",
+                        "product",
+                        ("status", OneOf("query", "inUse", "waived")),
+                        "userName",
+                        "sinceMs",
+                        "endsMs",
+                    ),
+                ),
+            ),
+            "next",
+        ),
+    ),
+    "seat.free": Operation(110, "read", Row("session", "product"), Row("units")),
     "license.metric": Operation(
         83,
         "command",

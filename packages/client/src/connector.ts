@@ -14,6 +14,7 @@ import { type SessionLostError, TrancaError } from './errors.ts'
 import { CALL, CONNECTOR, checkConnectOptions, checkOptions, WITH_LOCK } from './known-options.ts'
 import type { Wanted } from './licenses/license.ts'
 import { Seat, type SeatOptions } from './licenses/seat.ts'
+import { freeUnits, type SeatInUse, type SeatsOptions, seatsInUse } from './licenses/seats-in-use.ts'
 import { delayMaxMs } from './limits.ts'
 import { CallOwners } from './locks/call-owners.ts'
 import type { TaskLock, WithLockOptions } from './locks/lock.ts'
@@ -145,6 +146,21 @@ export class Connector extends EventEmitter<ConnectorEvents> {
    */
   seat(wanted: Wanted, options: SeatOptions): Seat {
     return new Seat(this.#caller, this.#emergency, wanted, options)
+  }
+
+  /** Returns the seats that users have now in this namespace, oldest first, each with the time at which it ends. */
+  seats(options: SeatsOptions = {}): Promise<readonly SeatInUse[]> {
+    return seatsInUse(this.#caller, options)
+  }
+
+  /**
+   * Returns how many units of a product further users could take now, or `Infinity` if the product counts no units.
+   * Units that rules reserve are not free, and none is while the license key grants nothing.
+   *
+   * @throws RefusedError `unknownProduct`; `notLicensed` if the cluster has no key
+   */
+  freeUnits(product: number, options: CallOptions = {}): Promise<number> {
+    return freeUnits(this.#caller, product, options)
   }
 
   /**

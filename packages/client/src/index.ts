@@ -74,6 +74,7 @@ export type {
   Wanted,
 } from './licenses/license.ts'
 export type { Seat, SeatGrant, SeatOptions } from './licenses/seat.ts'
+export type { SeatInUse, SeatsOptions } from './licenses/seats-in-use.ts'
 export type { Limits } from './limits.ts'
 export type { Code } from './locks/code.ts'
 export type { BlockOptions, Lock, LockOptions, TaskLock, WithLockOptions } from './locks/lock.ts'

@@ -71,6 +71,7 @@ const CONSUMER = { user: 1, group: 1, company: 1, host: 1 } as const
 const ABOUT = { userName: 1, routine: 1, branch: 1, thread: 1, counted: 1 } as const
 const CHECKOUT = { ...CONSUMER, units: 1, mode: 1, lingerMs: 1, idleMs: 1 } as const
 export const SEAT = { ...CONSUMER, about: ABOUT } as const
+export const SEATS = { product: 1, ...CALL } as const
 export const LICENSE = {
   ...CHECKOUT,
   ...WAIT,

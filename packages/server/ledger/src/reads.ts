@@ -22,6 +22,7 @@ import {
 import { siteUnits } from './license/site.ts'
 import { siteList } from './license/site-admin.ts'
 import { siteCheck } from './license/site-check.ts'
+import { seatFree, seatList } from './license/timed-grant-reads.ts'
 import { licenseRulesTry } from './license/try-rules.ts'
 import { lockGet, lockList } from './lock/reads.ts'
 import { memberList } from './member/reads.ts'
@@ -77,6 +78,8 @@ export const reads: Reads = {
   'license.rulesTry': licenseRulesTry,
   'license.rulesVersions': licenseRulesVersions,
   'license.borrowed': licenseBorrowed,
+  'seat.list': seatList,
+  'seat.free': seatFree,
   'activation.get': activationGet,
   'site.units': siteUnits,
   'site.check': siteCheck,

@@ -83,6 +83,8 @@ import { policySet } from './policy-set.ts'
 import { requestCancel } from './request-cancel.ts'
 import { requestGet } from './request-get.ts'
 import { seatAcquire } from './seat-acquire.ts'
+import { seatFree } from './seat-free.ts'
+import { seatList } from './seat-list.ts'
 import { seatRelease } from './seat-release.ts'
 import { semaphoreAcquire } from './semaphore-acquire.ts'
 import { semaphoreDelete } from './semaphore-delete.ts'
@@ -254,6 +256,8 @@ export const operationList = [
   licenseRenew,
   seatAcquire,
   seatRelease,
+  seatList,
+  seatFree,
   licenseMetric,
   licenseEmergencyUse,
   licenseLease,
