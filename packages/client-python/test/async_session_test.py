@@ -15,7 +15,7 @@ from typing import Any
 sys.path.insert(0, str(Path(__file__).resolve().parent.parent))
 
 import tranca
-from sqlalchemy import text
+from sqlalchemy import event, text
 from sqlalchemy.exc import InvalidRequestError
 from sqlalchemy.ext.asyncio import AsyncSession, create_async_engine
 from tranca import aio
@@ -187,11 +187,11 @@ class Numbers(unittest.IsolatedAsyncioTestCase):
         def refuse(*_: object) -> None:
             raise ConnectionRefusedError("the database is starting up")
 
-        # The pool keeps the application's connection, and the client's own connection is refused.
+        # The application's pool has a connection already, so only the client's own connection is refused.
         event.listen(self.engine.sync_engine, "do_connect", refuse)
         with self.assertLogs("tranca"):
             await asyncio.to_thread(self.tranca.numbers, self.engine)
-        with self.assertRaisesRegex(TrancaError, "is starting up") as caught:
+        with self.assertRaisesRegex(tranca.TrancaError, "is starting up") as caught:
             await self.post()
         self.assertEqual(caught.exception.code, "database")
         event.remove(self.engine.sync_engine, "do_connect", refuse)

@@ -16,7 +16,7 @@ from ._identity import table_statements
 from ._lock import HeldLock, Lock
 from ._lock_lease import LockLease
 from ._numbers import Numbers, Transaction
-from ._seat import Seat, SeatGrant
+from ._seat import Seat, SeatGrant, SeatInUse
 from ._sequence import Sequence
 from ._settler import DrawnNumber
 from ._task_lock import TaskLock
@@ -45,6 +45,7 @@ __all__ = [
     "Refused",
     "Seat",
     "SeatGrant",
+    "SeatInUse",
     "Sequence",
     "SessionLost",
     "TaskLock",

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import itertools
+import math
 import os
 import threading
 from collections.abc import Callable, Iterable
@@ -17,7 +18,7 @@ from ._lock import HeldLock
 from ._lock_call import INHERITED, LockCall
 from ._lock_lease import LockLease
 from ._numbers import Numbers
-from ._seat import Seat
+from ._seat import Seat, SeatInUse, seats_in_use
 from ._sessions import Sessions
 from ._steps import BLOCKING, Block, Runner, Steps, call
 from ._table import Table
@@ -113,6 +114,18 @@ class BaseConnector(Block):
         wanted = {"product" if isinstance(what, int) else "feature": what, "module": module}
         identity = {name: value for name, value in wanted.items() if value is not None}
         return Seat(self._ask_granter, self._runner, {**identity, "user": user, "group": group, "company": company, "host": host}, about)
+
+    @call
+    def seats(self, product: int | None = None) -> Steps[list[SeatInUse]]:
+        """Returns the seats that users have now in this namespace, oldest first, each with the time at which it ends."""
+        return (yield from seats_in_use((yield from self._client())._session, product))
+
+    @call
+    def free_units(self, product: int) -> Steps[float]:
+        """Returns how many units of a product further users could take now, or `math.inf` if the product counts no units. Units
+        that rules reserve are not free. Refused `unknownProduct`, or `notLicensed` if the cluster has no key."""
+        session = (yield from self._client())._session
+        return (yield from session.ask("seat.free", {"session": session.number, "product": product})).get("units", math.inf)
 
     def lock_lease(self, names: str | Iterable[str], key: str | None = None) -> LockLease:
         """As `Client.lock_lease`."""

@@ -13,6 +13,7 @@ from ._steps import Runner, Steps, call
 
 DURATION_MIN_MS = 1_000
 DURATION_MAX_MS = 604_800_000
+PAGE_SIZE = 1_000
 
 Fields = dict[str, Any]
 
@@ -34,6 +35,21 @@ class SeatGrant:
     def is_emergency(self) -> bool:
         """True if the emergency gateway has granted the seat without the cluster, and so without counting license units."""
         return self.grant == 0
+
+
+@dataclass(frozen=True)
+class SeatInUse:
+    """An item of `Connector.seats`. `since_ms` and `ends_ms` are times of the leader's clock, in milliseconds since 1970."""
+
+    user: str
+    group: str
+    company: str
+    host: str
+    product: int
+    status: str
+    since_ms: int
+    ends_ms: int
+    user_name: str | None
 
 
 class Seat:
@@ -63,3 +79,13 @@ class Seat:
     def release(self) -> Steps[bool]:
         """Ends the seat. Returns False if the user did not have it."""
         return bool((yield from self._ask("seat.release", self._identity))["wasHeld"])
+
+
+def seats_in_use(session: Any, product: int | None) -> Steps[list[SeatInUse]]:
+    seats: list[SeatInUse] = []
+    names, after = ("user", "group", "company", "host", "product", "status", "sinceMs", "endsMs", "userName"), None
+    while True:
+        page = yield from session.ask("seat.list", {"session": session.number, "product": product, "after": after, "limit": PAGE_SIZE})
+        seats += [SeatInUse(*map(seat.get, names)) for seat in page["seats"]]
+        if (after := page.get("next")) is None:
+            return seats
