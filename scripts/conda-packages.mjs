@@ -30,7 +30,7 @@ const programs = {
     staysOffPath: true,
   },
   // The folder has what the guide for Django installs, and what builds the wheel.
-  'django-site': {
+  webserver: {
     specs: ['gunicorn=25.3.0', 'django=6.0.3', 'python=3.12', 'psycopg=3.3.3', 'pip', 'setuptools'],
     folders: ['bin'],
     staysOffPath: true,

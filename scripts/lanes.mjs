@@ -46,6 +46,7 @@ export const lanes = {
       databases: { about: 'PostgreSQL, MariaDB, their drivers, and frameworks', debian: true },
       'erp-table': { about: 'both databases, with drivers for Python, Java and Mono', debian: true },
       frameworks: { about: "a Python with today's Django and SQLAlchemy", conda: ['frameworks'] },
+      webserver: { about: 'gunicorn with Django, and mypy', conda: ['webserver', 'mypy'] },
       stacks: { about: 'Prisma, Drizzle, Kysely, TypeORM and MikroORM, from npm' },
       tryton: { about: 'Tryton 6.0, and root for a Debian 13 with Tryton 7.0', debian: true },
     },

@@ -152,6 +152,7 @@ const ofEachChange = [
       'bench/postgres-peer',
       'client/cluster/careless-frameworks',
       'client/cluster/stacks',
+      'client-python/django-guide',
       'drills/tryton',
     ],
     fullEnv: 'TRANCA_SCENARIOS=all',

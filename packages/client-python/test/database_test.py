@@ -348,7 +348,7 @@ class Cases(unittest.TestCase):
         self.until(lambda: self.states(4) == ["confirmed", "inDoubt", "confirmed", "confirmed"])
         self.assertEqual(self.column("SELECT number FROM invoice ORDER BY number"), ["000001", "000003", "000004"])
         lines: list[str] = []
-        with mock.patch("tranca.django.check_database", lambda source: check_database(source, lines.append)):
+        with mock.patch("tranca._django_numbers.check_database", lambda source: check_database(source, lines.append)):
             self.assertTrue(tranca.django.check(alias), "\n".join(lines))
 
     def test_sqlalchemy_with_a_pool_of_one(self) -> None:

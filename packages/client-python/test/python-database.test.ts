@@ -47,11 +47,13 @@ for (const [age, python] of [
   ['oldest', SYSTEM_PYTHON],
   ['latest', join(process.env.TRANCA_FRAMEWORKS ?? '', 'python')],
 ] as const) {
-  t.test(`locks follow the transactions of the ${age} Django and SQLAlchemy`, async (t) => {
+  t.test(`locks and views work with the ${age} Django and SQLAlchemy`, async (t) => {
     const env = { TRANCA_ADDRESSES: cluster.addresses.join() }
-    const args = ['-B', join(clientFolder, 'test/framework_locks_test.py')]
-    const { stderr } = await promisify(execFile)(python, args, { env, timeout: 300_000 })
-    t.match(stderr, /^Ran [1-9]\d* tests.*\n\nOK$/m)
+    for (const file of ['framework_locks_test.py', 'django_site_test.py']) {
+      const args = ['-B', join(clientFolder, 'test', file)]
+      const { stderr } = await promisify(execFile)(python, args, { env, timeout: 300_000 })
+      t.match(stderr, /^Ran [1-9]\d* tests.*\n\nOK$/m)
+    }
   })
 }
 

@@ -59,6 +59,7 @@ t.test('the client reads the golden vectors, and does what its README says', { s
       'connector_test',
       'lock_rules_test',
       'number_rules_test',
+      'memory_contract_test',
     ],
     {
       cwd: folder,

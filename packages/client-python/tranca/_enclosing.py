@@ -19,7 +19,10 @@ from ._mistakes import lock_in_transaction, lock_lost
 if TYPE_CHECKING:
     from ._lock import HeldLock
 
-DJANGO_CURE = "select_for_update. ATOMIC_REQUESTS puts each view inside a transaction, unless it has non_atomic_requests"
+DJANGO_CURE = (
+    "select_for_update. ATOMIC_REQUESTS puts each view inside a transaction, unless it has non_atomic_requests. "
+    "The decorator tranca.django.locked puts a view's lock around that transaction"
+)
 
 
 class Place(NamedTuple):

@@ -4,6 +4,8 @@
 
     with empty_namespace(products={4000: 5}, date="2026-12-31") as test, Connector(*test) as tranca:
         test.set_date("2027-01-01")
+
+`MemoryConnector` serves unit tests that should start no server.
 """
 
 from __future__ import annotations
@@ -18,9 +20,10 @@ from collections.abc import Mapping
 from contextlib import suppress
 from typing import Any
 
+from ._memory import MemoryConnector
 from .errors import TrancaError
 
-__all__ = ["EmptyNamespace", "empty_namespace"]
+__all__ = ["EmptyNamespace", "MemoryConnector", "empty_namespace"]
 
 # The limit on the separate members (server processes) that may run at one time, each for a single test namespace.
 OWN_MEMBERS_MAX = 8

@@ -9,7 +9,9 @@ from typing import Any
 from unittest.mock import MagicMock
 
 # The adapters import these, but take no public name from them.
-FRAMEWORKS = ("django", "django.db", "greenlet", "sqlalchemy", "sqlalchemy.engine", "sqlalchemy.orm", "sqlalchemy.util")
+FRAMEWORKS = """asgiref django django.conf django.contrib.auth.signals django.core.exceptions django.db django.http django.template
+    django.utils.deprecation django.utils.module_loading django.utils.translation
+    greenlet sqlalchemy sqlalchemy.engine sqlalchemy.orm sqlalchemy.util""".split()
 
 
 def print_call(path: str, value: Any) -> None:
@@ -39,8 +41,9 @@ package = importlib.import_module("tranca")
 for name in package.__all__:
     print_call(f"tranca {name}", getattr(package, name))
 for found in pkgutil.walk_packages(package.__path__, "tranca."):
-    for name, value in vars(importlib.import_module(found.name)).items():
-        if getattr(value, "__module__", None) != found.name:
+    module = importlib.import_module(found.name)
+    for name, value in vars(module).items():
+        if getattr(value, "__module__", None) != found.name and name not in getattr(module, "__all__", ()):
             continue
         if inspect.isclass(value):
             print_class(value)
