@@ -121,7 +121,7 @@ t.teardown(async () => {
   gunicorn.kill()
   await ended
 })
-await until(() => log.includes('Listening at') || gunicorn.exitCode !== null)
+await until('gunicorn listens', () => log.includes('Listening at') || gunicorn.exitCode !== null)
 const [, address] = /Listening at: (\S+)/.exec(log) ?? []
 t.ok(address, log)
 
