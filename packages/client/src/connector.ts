@@ -19,6 +19,7 @@ import { CallOwners } from './locks/call-owners.ts'
 import type { TaskLock, WithLockOptions } from './locks/lock.ts'
 import { LockLease, type LockLeaseOptions } from './locks/lock-lease.ts'
 import { runBlock } from './locks/take-lock.ts'
+import { namesUser, UserLease, type UserLeaseOptions } from './locks/user-lease.ts'
 import type { OperationName, RequestOf, ResultOf } from './operations.ts'
 import { resolveSessionOptions, type SessionOptions, within } from './options.ts'
 import { Owner } from './owner.ts'
@@ -170,11 +171,18 @@ export class Connector extends EventEmitter<ConnectorEvents> {
     return runBlock(asker, names, work, options)
   }
 
+  /** Creates a handle for an edit lock: a lease that belongs to a user. Creating the handle acquires nothing. */
+  lockLease(names: string | readonly string[], options: UserLeaseOptions): UserLease
   /**
    * Creates a handle for a lock that is held for a fixed time, even after this process has ended. Creating the handle
    * acquires nothing. See {@link Session.lockLease}.
    */
-  lockLease(names: string | readonly string[], options?: LockLeaseOptions): LockLease {
+  lockLease(names: string | readonly string[], options?: LockLeaseOptions): LockLease
+  lockLease(
+    names: string | readonly string[],
+    options?: LockLeaseOptions | UserLeaseOptions,
+  ): LockLease | UserLease {
+    if (namesUser(options)) return new UserLease(this.#caller, names, options)
     return new LockLease({ caller: this.#caller, clock: this.#clock, random: this.#random }, names, options)
   }
 

@@ -140,6 +140,17 @@ function needOfEmergency(operation: string, { name }: Detail): string {
   return 'a sequence must be in emergency.database.sequences, and a program must have bound it before the outage'
 }
 
+function leaseText(cause: string, { user, application, sinceMs, untilMs, isSaving }: Detail): string {
+  const [since, until] = [sinceMs, untilMs].map((ms) => new Date(Number(ms)).toISOString())
+  const state =
+    cause !== 'notHolder' && isSaving === true
+      ? ', and is saving now'
+      : cause === 'notHolder'
+        ? '. Only this user can renew it, and a save also needs its present token'
+        : ''
+  return `: ${JSON.stringify(user)} of ${JSON.stringify(application)} has the lease from ${since} until ${until}${state}`
+}
+
 function cureOf(operation: string, cause: string, detail: Detail): string {
   if (cause === 'emergencyOnly') return `: without the cluster, ${needOfEmergency(operation, detail)}`
   if (detail.hinted === true) {
@@ -149,6 +160,8 @@ function cureOf(operation: string, cause: string, detail: Detail): string {
         : 'the holder may be the caller itself, because'
     return `: ${assumed} this call began inside a lock, or its owner holds one. If the call is part of that lock's work, pass { within: lock } to it, and to each lock call in between. Only if that work does not wait for the call, pass { within: null }`
   }
+  if (typeof detail.user === 'string' && typeof detail.untilMs === 'number' && 'application' in detail)
+    return leaseText(cause, detail)
   if (cause === 'levelTooLow' && 'needs' in detail)
     return ': upgrade all members before the libraries. An administrator begins with: tranca upgrade check'
   if (cause === 'memoryExceeded') return ': an administrator runs tranca doctor, which names what has grown'

@@ -80,6 +80,7 @@ export type { BlockOptions, Lock, LockOptions, TaskLock, WithLockOptions } from 
 export type { AcquireLeaseOptions, LockLease, LockLeaseOptions } from './locks/lock-lease.ts'
 export type { NameScope } from './locks/scoped-name.ts'
 export type { AcquireOptions, Permits, Semaphore } from './locks/semaphore.ts'
+export type { LeaseHolder, UserLease, UserLeaseOptions } from './locks/user-lease.ts'
 export type { ChainOptions } from './numbers/chain.ts'
 export type {
   NumberInDoubt,

@@ -65,6 +65,9 @@ export const LOCK = { ...ANY_LOCK, reentrant: 1 } as const
 export const BLOCK = { ...LOCK, guardsRows: 1 } as const
 export const WITH_LOCK = { ...ANY_LOCK, guardsRows: 1, user: 1 } as const
 export const LOCK_LEASE = { key: 1 } as const
+export const USER_LEASE = { application: 1, user: 1 } as const
+export const TAKE_OVER = { reason: 1, ...CALL } as const
+export const SAVE = { guardsRows: 1, ...CALL } as const
 export const SEMAPHORE = { total: 1 } as const
 
 const CONSUMER = { user: 1, group: 1, company: 1, host: 1 } as const

@@ -3,6 +3,7 @@ import { mistake } from '../database/mistakes.ts'
 import { AbortedError, InvalidRequestError } from '../errors.ts'
 import { holdingsOf } from '../holding/holdings.ts'
 import { whileHeld } from '../holding/while-held.ts'
+import type { RequestOf } from '../operations.ts'
 import { checkCallOptions } from '../session/call-options.ts'
 import { type Caller, inSession } from '../session/caller.ts'
 import { enclosing, nothingEnclosing, runInside } from './enclosing.ts'
@@ -15,6 +16,8 @@ export interface Asker {
   readonly owner: string
   /** True if the owner serves only this call, and so has no handles that could be a hint. */
   readonly isSingleUse?: boolean
+  /** The user's lease under which the call holds its names. */
+  readonly lease?: RequestOf<'lock.acquire'>['lease']
 }
 
 type Names = string | readonly string[]
@@ -47,7 +50,7 @@ function contextOf({ within, guardsRows }: BlockOptions): ReturnType<typeof encl
 }
 
 async function take(
-  { caller, owner, isSingleUse = false }: Asker,
+  { caller, owner, isSingleUse = false, lease }: Asker,
   given: Names,
   options: LockOptions,
   kind: 'block' | 'handle',
@@ -83,6 +86,7 @@ async function take(
         waitMs,
         priority,
         ...(call && { call }),
+        ...(lease && { lease }),
         ...(proofs.length > 0 && { proofs }),
         ...((hints.length > 0 || (!isSingleUse && options.within !== null)) && { hints }),
       } as const

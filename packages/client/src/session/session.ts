@@ -5,6 +5,7 @@ import { AbortedError, ClosedError, DeadlineError, QueueFullError, TrancaError }
 import { Holdings } from '../holding/holdings.ts'
 import { LicenseReleaseQueue } from '../licenses/giving-back.ts'
 import { LockLease, type LockLeaseOptions } from '../locks/lock-lease.ts'
+import { namesUser, UserLease, type UserLeaseOptions } from '../locks/user-lease.ts'
 import { Confirmations } from '../numbers/confirmations.ts'
 import {
   type AnyRequest,
@@ -188,11 +189,18 @@ export class Session extends EventEmitter<SessionEvents> implements Caller {
     return new Owner(this, name)
   }
 
+  /** Creates a handle for an edit lock: a lease that belongs to a user. Creating the handle acquires nothing. */
+  lockLease(names: string | readonly string[], options: UserLeaseOptions): UserLease
   /**
    * Creates a handle for a lock that is held for a fixed time, even after this session has ended. Creating the handle
    * acquires nothing.
    */
-  lockLease(names: string | readonly string[], options?: LockLeaseOptions): LockLease {
+  lockLease(names: string | readonly string[], options?: LockLeaseOptions): LockLease
+  lockLease(
+    names: string | readonly string[],
+    options?: LockLeaseOptions | UserLeaseOptions,
+  ): LockLease | UserLease {
+    if (namesUser(options)) return new UserLease(this, names, options)
     const { clock, random } = this.#settings
     return new LockLease({ caller: this, clock, random }, names, options)
   }

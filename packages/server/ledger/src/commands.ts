@@ -32,6 +32,7 @@ import { lockAcquire } from './lock/acquire.ts'
 import { lockDowngrade } from './lock/downgrade.ts'
 import { lockLease } from './lock/lease.ts'
 import { lockRelease } from './lock/release.ts'
+import { leaseAcquire, leaseRelease, leaseTakeOver } from './lock/user-leases.ts'
 import type { Commands } from './operation.ts'
 import { sequenceExpect } from './recovery/new-counters.ts'
 import { sequenceClose } from './removal/close.ts'
@@ -96,6 +97,9 @@ export const commands: Commands = {
   'lock.release': lockRelease,
   'lock.downgrade': lockDowngrade,
   'lock.lease': lockLease,
+  'lock.leaseAcquire': leaseAcquire,
+  'lock.leaseTakeOver': leaseTakeOver,
+  'lock.leaseRelease': leaseRelease,
   'code.reserve': codeReserve,
   'code.release': codeRelease,
   'code.releaseAll': codeReleaseAll,

@@ -21,10 +21,11 @@ import type { ClaimsRow } from './wait/claims.ts'
 // different kinds is no special case.
 
 /**
- * The prefix of the key of a session that the ledger has opened itself. The keys of clients are hexadecimal, so no
+ * The prefixes of the keys of the sessions that the ledger has opened itself. The keys of clients are hexadecimal, so no
  * client can name such a session by its key.
  */
-export const KEEPER_KEY_PREFIX = 'seats/'
+export const SEATS_KEY_PREFIX = 'seats/'
+export const LEASES_KEY_PREFIX = 'leases/'
 
 /**
  * The kinds of lock call that are a holder of their own. A `block` ends with a piece of code, and a `handle` may be kept
@@ -56,10 +57,12 @@ export class Session implements Row {
    */
   readonly detached: boolean
   /**
-   * True if the ledger has opened this session itself, to hold seats (licenses that a user keeps for a fixed time). See
+   * True if the ledger has opened this session itself, to hold what users keep for a fixed time. See
    * `session/keepers.ts`.
    */
   readonly isKeeper: boolean
+  /** True if this session is a keeper of seats (licenses), and false if it keeps leases (locks) or is no keeper. */
+  readonly keepsSeats: boolean
   /** The cluster time before which the session does not expire. 0 if the session has no minimum life. */
   livesUntilMs = 0
   generation = 1
@@ -135,7 +138,8 @@ export class Session implements Row {
     this.codesMax = fields.codesMax
     this.openedMs = fields.openedMs
     this.detached = fields.detached ?? false
-    this.isKeeper = fields.key.startsWith(KEEPER_KEY_PREFIX)
+    this.keepsSeats = fields.key.startsWith(SEATS_KEY_PREFIX)
+    this.isKeeper = this.keepsSeats || fields.key.startsWith(LEASES_KEY_PREFIX)
   }
 
   owner(name: string): Owner {

@@ -47,7 +47,9 @@ function checkSession(state: State, session: Session, seen: Seen): void {
   const who = `session ${session.id}`
   assert(session.alive !== session.isEnding, `${who} is in the table, so it is alive`)
   assert(session.isEnding || state.sessions.byKey.get(session.key) === session, `${who} is found by its key`)
-  if (session.isKeeper && !session.isEnding) {
+  if (session.isKeeper && !session.keepsSeats && !session.isEnding)
+    assert(session.lockCount > 0, `${who} keeps leases, so it has a lock`)
+  if (session.keepsSeats && !session.isEnding) {
     assert(session.leases.size > 0, `${who} keeps seats, so it has a lease`)
     assert(
       state.sessions.keepers.get(session.namespace)?.includes(session),
@@ -173,8 +175,11 @@ function checkLocks(state: State, seen: Seen): void {
       lock.firstHold !== undefined || lock.firstClaim !== undefined || lock.delay !== undefined,
       `lock ${key} exists because it is held, waited for or resting (O24)`,
     )
+    const isSaving = lock.holdCount === 2 && lock.firstHold!.lease && lock.lastHold!.call !== undefined
     for (let hold = lock.firstHold; hold !== undefined; hold = hold.nextOfResource as LockHold | undefined) {
-      assert(!hold.exclusive || lock.holdCount === 1, `an exclusive holder of ${key} is alone`)
+      assert(!hold.exclusive || isSaving || lock.holdCount === 1, `an exclusive holder of ${key} is alone`)
+      assert.equal(hold.lease !== undefined, hold.owner.session.isKeeper, `a keeper holds ${key} for a time`)
+      if (hold.lease !== undefined) seen.timers += 1
       assert(hold.count >= 1, `a holder of ${key} holds it at least once`)
       assert(
         hold.sharedCount < (hold.exclusive ? hold.count : 1),

@@ -16,7 +16,8 @@ import { isWork, noteWork } from './license/activity.ts'
 import type { Deadline } from './license/deadline.ts'
 import { takeOver } from './license/take-over.ts'
 import { defaultLimits, type Limits } from './limits.ts'
-import type { LockDelay } from './lock/lock.ts'
+import type { LockDelay, UserLease } from './lock/lock.ts'
+import { endUserLease } from './lock/user-leases.ts'
 import type { AnswerTo, AnyCommand } from './operation.ts'
 import { isEntryGap, noteInterruption } from './recovery/interruptions.ts'
 import { noteHeldDraws } from './recovery/new-counters.ts'
@@ -282,6 +283,7 @@ export class Ledger extends LedgerQueries {
     else if (due.timer === 'delay') locks.delayOver(due as LockDelay)
     else if (due.timer === 'license') (due as Deadline).fire()
     else if (due.timer === 'lease') this.#leaseOver(due as OwnerLease)
+    else if (due.timer === 'userLease') endUserLease(this.#state, (due as UserLease).hold)
     else sequences.giveBack(due as Reservation, 'expired')
   }
 

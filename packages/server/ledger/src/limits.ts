@@ -143,6 +143,7 @@ export const PREFIX_LENGTH_MAX: Wire['prefixLengthMax'] = 64
 export const SESSION_KEY_BYTES: Wire['sessionKeySize'] = 16
 export const TTL_MS_MIN: Wire['ttlMinMs'] = 2_000
 export const TTL_MS_MAX: Wire['ttlMaxMs'] = 600_000
+export const LEASE_MS_MAX: Wire['minLifeMaxMs'] = 86_400_000
 export const LOCK_DELAY_MS_MAX: Wire['lockDelayMaxMs'] = 60_000
 export const CODES_MAX_MAX: Wire['codesMax'] = 100_000
 /** The default for `codesMax`, the limit on reserved record codes. The protocol and all clients use this value. */

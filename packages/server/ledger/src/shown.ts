@@ -3,6 +3,7 @@ import type { Holder } from './contract.ts'
 import type { Core } from './core.ts'
 import type { Resource } from './graph.ts'
 import type { Limits } from './limits.ts'
+import type { LockHold } from './lock/lock.ts'
 
 // Returns the holders of a lock or semaphore for a read. If the list reaches its length limit, the result also has the
 // total count of holders.
@@ -17,7 +18,22 @@ export function holdersOf(resource: Resource, { holdersShownMax }: Limits) {
 
 /** Returns the holders of a lock or semaphore for a refusal. A resource that does not exist has none. */
 export function refusalHolders(resource: Resource | undefined, { limits }: Core) {
-  return resource === undefined ? { holders: [] } : holdersOf(resource, limits)
+  return resource === undefined ? { holders: [] } : { ...holdersOf(resource, limits), ...leaseOf(resource) }
+}
+
+/** Returns the fields of a refusal that describe the user's lease of a lock, or undefined if it has none. */
+function leaseOf({ kind, firstHold, holdCount }: Resource) {
+  const lease = kind === 'lock' ? (firstHold as LockHold | undefined)?.lease : undefined
+  if (lease === undefined) return undefined
+  const { owner, sinceMs } = lease.hold
+  const { untilMs } = lease
+  return {
+    user: owner.name,
+    application: owner.session.client,
+    sinceMs,
+    untilMs,
+    ...(holdCount > 1 && { isSaving: true }),
+  }
 }
 
 /**

@@ -1,6 +1,6 @@
 /** An object with a deadline in cluster time, such as a waiting request, a reservation or a lease. */
 export interface Timed {
-  readonly timer: 'wait' | 'cycle' | 'reservation' | 'delay' | 'license' | 'lease'
+  readonly timer: 'wait' | 'cycle' | 'reservation' | 'delay' | 'license' | 'lease' | 'userLease'
   readonly deadlineMs: number
   /**
    * A unique number that is equal on all members. It breaks ties between equal deadlines, so that every member fires

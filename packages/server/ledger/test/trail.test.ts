@@ -65,6 +65,7 @@ const after =
 const define = { op: 'sequence.define', name: 'nf', spec: GAPLESS } as const
 const atLeast = (value: string) => ({ op: 'sequence.ensureAtLeast', ...nf, value, spec: GAPLESS }) as const
 const semaphore = { op: 'semaphore.set', name: 'jobs', total: 4 } as const
+const lease = { names: ['A'], application: 'shop', user: 'maria', durationMs: 60_000 }
 const assign = { op: 'license.assign', product: 2, user: 'eva' } as const
 const person = { op: 'user.set', name: 'bia', role: 'admin', password: 'hash' } as const
 const site = { op: 'site.add', site: 'recife', replace: false } as const
@@ -189,6 +190,14 @@ const cases: Readonly<Record<string, Case>> = {
     },
     'holding.taken',
     'lock erp [u]',
+  ],
+  'lock.leaseTakeOver': [
+    after(
+      { op: 'lock.leaseTakeOver', ...lease, user: 'bia', reason: '' },
+      { op: 'lock.leaseAcquire', ...lease, renewOnly: false },
+    ),
+    'lock.takenOver',
+    '"maria" -> "bia"',
   ],
   'license.assign': [after(assign), 'license.assigned', 'eva'],
   'license.unassign': [after({ ...assign, op: 'license.unassign' }, assign), 'license.unassigned', 'eva'],

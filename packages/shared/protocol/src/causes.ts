@@ -7,14 +7,15 @@ export const ledgerCauses = {
     'An earlier request has this id. The node did not look at the new request, and the answer to the earlier one stays. `{id}`. If a session key was used before with other fields: `{field, have, want}`.',
   tooManyOutstanding: 'Too many answers wait for an acknowledgment. Nothing was done.',
   badKey: 'The key does not belong to the session.',
-  held: 'The name is not free, and the request does not wait. `{name, holders, queued}`. Any refusal with 32 holders has `holderCount` too. `hinted: true` says that a holder may be the caller itself.',
-  timeout: 'The time to wait is over. `{name, holders, queued}`, and `hinted` as for `held`.',
+  held: 'The name is not free, and the request does not wait. `{name, holders, queued}`. Any refusal with 32 holders has `holderCount` too. `hinted: true` says that a holder may be the caller itself. If a user has a lease of the name: `{user, application, sinceMs, untilMs}`, and `isSaving: true` while work runs under it.',
+  timeout:
+    'The time to wait is over. `{name, holders, queued}`, and `hinted` and the fields of a lease as for `held`.',
   canceled: 'The waiting request was canceled, or its owner was released.',
   deadlock:
     'The request was chosen as the victim of a deadlock. `{cycle: [{session, owner, name}]}`. `hinted: true` says that the cycle is only assumed. An entry of the cycle that waits for a unit of a license also has `product`. If the victim waits for such a unit, the detail also has all fields of a license refusal.',
   lockDelay: 'The last holder died, and the lock-delay is not over yet. `{name, remainingMs}`',
   notHolder:
-    'The owner does not hold the name, or the token is not the token of this owner. `{name, holders}`',
+    'The owner does not hold the name, or the token is not the token of this owner. `{name, holders}`, and the fields of a lease as for `held`.',
   notHeld: 'Nobody holds the name. `{name}`',
   upgrade: 'The owner shares the lock with others. It cannot make the lock exclusive now.',
   codesExceeded: 'The owner or its session has reached the limit of codes, `codesMax`. `{max}`',

@@ -149,6 +149,11 @@ const contents = {
     value: 'its kind, the client that had it, and the owner in brackets',
     reason: 'the text in the request',
   },
+  'lock.takenOver': {
+    name: 'the lock',
+    value: 'the user who had the lease, and the user who took it over: `"maria" -> "bia"`',
+    reason: 'the text in the request',
+  },
   'sequence.authorized': {
     name: 'the sequence',
     value: 'the authorized ranges',

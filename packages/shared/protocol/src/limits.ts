@@ -73,6 +73,8 @@ export const limits = {
    * in milliseconds: 24 hours.
    */
   minLifeMaxMs: 86_400_000,
+  /** The largest size of the user and of the application that a lease names. */
+  leaseHolderSizeMax: 200,
   /**
    * The maximum lock-delay, in milliseconds: the time during which the locks of an expired session cannot be acquired.
    */

@@ -182,6 +182,63 @@ await t.test('a lease without a key is a new holder at each acquire', async (t) 
   t.strictSame([lease.key === key, await scene.awaits('the release', lease.release())], [false, true])
 })
 
+await t.test("a save runs under its user's lease, and not after a take-over", async (t) => {
+  const { tranca, scene, after, codes, holders } = await start(t)
+  const leaseOf = (user: string) => tranca.lockLease('order/1', { application: 'shop', user })
+  const [maria, bia] = [leaseOf('maria'), leaseOf('bia')]
+  const saved: string[] = []
+  const save = (user: string, token: number | string) =>
+    leaseOf(user).save(token, (within) =>
+      tranca.withLock('order/1', () => after(100, () => saved.push(user)), { within }),
+    )
+  const story = async () => {
+    t.equal(await bia.holder(), undefined)
+    await maria.acquire(60_000)
+    const holder = {
+      user: 'maria',
+      application: 'shop',
+      sinceMs: maria.sinceMs,
+      untilMs: maria.sinceMs + 60_000,
+    }
+    t.strictSame(
+      [await bia.holder(), maria.untilMs, await bia.tryAcquire(60_000)],
+      [holder, holder.untilMs, false],
+    )
+    await t.rejects(bia.acquire(60_000), {
+      code: 'held',
+      detail: holder,
+      message: /"maria" of "shop" has the lease/,
+    })
+    const clicks = [
+      save('maria', String(maria.token)),
+      save('maria', maria.token),
+      after(50, () => bia.takeOver(60_000)),
+    ]
+    t.strictSame(await Promise.all(clicks.map(codeOf)), ['ok', 'held', 'held'])
+    await bia.takeOver(60_000, { reason: 'at lunch' })
+    const late = [save('maria', maria.token), maria.renew(60_000), save('bia', bia.token), bia.renew(0)]
+    t.strictSame(await Promise.all(late.map(codeOf)), ['notHolder', 'notHolder', 'ok', 'ok'])
+    t.strictSame([await maria.release(), await bia.release(), await holders()], [false, true, []])
+  }
+  await scene.awaits('the story', story())
+  t.strictSame(saved, ['maria', 'bia'])
+  const mistakes = [
+    save('bia', ''),
+    save('bia', undefined as never),
+    bia.acquire(0),
+    bia.acquire(1, { waitMs: 1 } as never),
+  ]
+  t.strictSame(new Set(await codes(...mistakes)), new Set(['invalid']))
+  const wrong = [
+    { user: 'bia' },
+    { user: undefined },
+    { application: 'shop', user: '' },
+    { application: 'shop', user: 'bia', key: 'k' },
+  ]
+  for (const options of wrong)
+    t.throws(() => tranca.lockLease('order/1', options as never), { code: 'invalid' })
+})
+
 await t.test('a true deadlock, an upgrade and a wrong user are refused', async (t) => {
   const { tranca, after, codes } = await start(t)
   for (const [one, two] of [

@@ -18,6 +18,8 @@ export const grantingOperations: ReadonlySet<CommandName> = new Set([
   'bundle',
   'code.reserve',
   'lock.acquire',
+  'lock.leaseAcquire',
+  'lock.leaseTakeOver',
   'semaphore.acquire',
   'sequence.next',
   'sequence.reserve',

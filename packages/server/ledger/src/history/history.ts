@@ -109,9 +109,10 @@ export class History {
   readonly trail = new Trail()
   readonly #core: Core
   readonly #lines = new Map<number, Line>()
-  readonly #classes: Readonly<Record<'incident' | 'churn' | 'audit', LineClass>> = {
+  readonly #classes: Readonly<Record<'incident' | 'churn' | 'takeOver' | 'audit', LineClass>> = {
     incident: { count: 0, older: [] },
     churn: { count: 0, older: [] },
+    takeOver: { count: 0, older: [] },
     audit: { count: 0, older: [] },
   }
   #oldest = 1
@@ -342,6 +343,8 @@ export class History {
   }
 
   #classOf({ view }: Line): LineClass {
+    // Users take over leases every day, and their lines must not push out those of administrators.
+    if (view.kind === 'lock.takenOver') return this.#classes.takeOver
     return this.#classes[view.incident !== undefined ? 'incident' : isMemberChurn(view) ? 'churn' : 'audit']
   }
 

@@ -4,7 +4,7 @@ import type { Session } from '../graph.ts'
 import { NAME_LENGTH_MAX, SEAT_MS_MAX, SEAT_MS_MIN } from '../limits.ts'
 import type { SessionCommand } from '../operation.ts'
 import { type Found, invalid, type Refusal } from '../result.ts'
-import { closeKeeperIfEmpty, keepersFor, openKeeper } from '../session/keepers.ts'
+import { closeKeeperIfEmpty, keepersFor, openSeatKeeper } from '../session/keepers.ts'
 import { endLease, setLease } from '../session/leases.ts'
 import type { State } from '../state.ts'
 import type { LicenseRequest } from './asked.ts'
@@ -54,7 +54,7 @@ export const seatAcquire: SessionCommand<'seat.acquire', Acquirable> = {
   },
 
   take({ core, licenses, sessions }, session, { durationMs }, found) {
-    const keeper = found.keeper ?? keepersFor(sessions, session)[0] ?? openKeeper(sessions, session)
+    const keeper = found.keeper ?? keepersFor(sessions, session)[0] ?? openSeatKeeper(sessions, session)
     const grant = found.grant ?? giveTo(licenses, found.asked!, keeper.owner(found.owner))
     if (found.grant !== undefined) licenses.grants.renew(grant)
     setLease(core, keeper, found.owner, { leaseMs: durationMs, deadlineMs: core.timeMs + durationMs })

@@ -18,6 +18,7 @@ import { checkLineCount, countsOfLines, type LockLine, type Merged, mergeLines }
 import { type Lock, LockClaim } from './lock.ts'
 import type { Belonging, Locks } from './locks.ts'
 import { Passing } from './passing.ts'
+import { lookAtSave } from './user-leases.ts'
 
 // `lock.acquire` takes all requested locks or none. Each lock has a first come, first served queue.
 //
@@ -29,6 +30,7 @@ import { Passing } from './passing.ts'
 //   which waits for it anyway. An upgrade never waits, because two upgrades would wait for each other.
 // - If all requested locks are re-entered, the answer has the largest of their tokens. Otherwise all get one new token.
 // - A request that must wait takes none of its locks. It joins the queue of every lock, including the free ones.
+// - A request with `lease` holds its locks beside a user's lease, or is refused at once: see `user-leases.ts`.
 
 const SINGLE_GRANT_COUNTS: readonly number[] = Object.freeze([1])
 
@@ -49,11 +51,19 @@ interface Looked extends Found, Merged {
 }
 
 export const lockAcquire: SessionCommand<'lock.acquire', Looked> = {
-  look({ locks }, session, request) {
+  look(state, session, request) {
+    const { locks } = state
     const { waitMs } = request
     const bad = check(locks, request)
     if (bad !== undefined) return bad
     const { wanted, places } = mergeLines(request.locks)
+
+    if (request.lease !== undefined) {
+      if (waitMs !== 0) return invalid('waitMs', waitMs, expect('range', { min: 0, max: 0 }))
+      const leased = lookAtSave(state, session, wanted, request.lease)
+      if (!leased.ok) return leased
+      return { ...leased, wanted, places, heldToken: 0, overtaking: undefined, isBlocked: false }
+    }
 
     const { table } = locks
     const { namespace } = session
@@ -159,8 +169,9 @@ function grant(
 /** Returns the kind of call that a request is, or undefined if its owner will be the holder. */
 export function callOf(
   { core }: Locks,
-  { call, ownerless }: Pick<RequestOf<'lock.acquire'>, 'call' | 'ownerless'>,
+  { call, ownerless, lease }: Pick<RequestOf<'lock.acquire'>, 'call' | 'ownerless' | 'lease'>,
 ): CallKind | undefined {
+  if (lease !== undefined) return 'block'
   return call ?? (ownerless === true && core.level >= CALL_LOCKS_LEVEL ? 'block' : undefined)
 }
 

@@ -171,7 +171,8 @@ function isMinimumTimeKeeper({ name, session }: Owner, holder: Owner): boolean {
   )
 }
 
-function leasedUntilMs({ timeMs, wallMs }: Core, { owner, sinceMs }: LockHold): number {
+function leasedUntilMs({ timeMs, wallMs }: Core, { lease, owner, sinceMs }: LockHold): number {
+  if (lease !== undefined) return lease.untilMs
   const { detached, leases, livesUntilMs, openedMs, ttlMs } = owner.session
   if (!detached) return sinceMs
   const livesUntilWallMs = livesUntilMs === 0 ? 0 : wallMs - timeMs + livesUntilMs

@@ -6,7 +6,7 @@ import type { Timed } from '../timers.ts'
 /**
  * A lock that is held, waited for, or blocked by a lock-delay (the safety pause after a holder's session expires). Its
  * row is `l/<namespace>\0<name>`. A lock has either one exclusive hold, or any number of shared holds, one for each
- * call or re-entrant owner.
+ * call or re-entrant owner. A user's lease is an exclusive hold, and one call of that user may hold the lock under it.
  */
 export class Lock extends Resource {
   declare firstHold: LockHold | undefined
@@ -89,7 +89,8 @@ export class Lock extends Resource {
       scoped.push(order)
     }
     const { delay } = this
-    if ((calls ?? ofTasks ?? scoped ?? overlaps ?? delay) === undefined) return { holds }
+    const lease = this.firstHold?.lease
+    if ((calls ?? ofTasks ?? scoped ?? overlaps ?? delay ?? lease) === undefined) return { holds }
     return {
       holds,
       ...(ofTasks && { ofTasks }),
@@ -97,6 +98,7 @@ export class Lock extends Resource {
       ...(scoped && { scoped }),
       ...(overlaps && { overlaps }),
       ...(calls && { calls }),
+      ...(lease && { lease: [lease.deadlineMs, lease.untilMs] as const }),
     }
   }
 }
@@ -124,6 +126,8 @@ export class LockHold extends ResourceHold {
    * shared.
    */
   upgradeToken = 0
+  /** The end of this hold, if it is a user's lease. Such a hold is always the first of its lock. */
+  lease: UserLease | undefined = undefined
 
   constructor(owner: Owner, order: number, lock: Lock, token: number, sinceMs: number, exclusive: boolean) {
     super(owner, order, lock, token, sinceMs)
@@ -144,7 +148,28 @@ export class LockHold extends ResourceHold {
       sinceMs: this.sinceMs,
       count: this.count,
       ...(this.firstToken !== this.token && { firstToken: this.firstToken }),
+      ...(this.lease && { untilMs: this.lease.untilMs }),
     }
+  }
+}
+
+/** The timer that ends a user's lease of one lock. */
+export class UserLease implements Timed {
+  readonly timer = 'userLease'
+  readonly hold: LockHold
+  readonly deadlineMs: number
+  /** The wall clock time that people are told as the end. A time without a leader makes the real end later. */
+  readonly untilMs: number
+  heapAt = -1
+
+  constructor(hold: LockHold, deadlineMs: number, untilMs: number) {
+    this.hold = hold
+    this.deadlineMs = deadlineMs
+    this.untilMs = untilMs
+  }
+
+  get order(): number {
+    return this.hold.order
   }
 }
 

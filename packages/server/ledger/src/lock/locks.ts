@@ -4,7 +4,7 @@ import type { Core } from '../core.ts'
 import type { CallKind, Owner } from '../graph.ts'
 import { nameOf } from '../names.ts'
 import type { Waiters } from '../wait/waiters.ts'
-import { Lock, LockDelay, LockHold } from './lock.ts'
+import { Lock, LockDelay, LockHold, UserLease } from './lock.ts'
 
 /**
  * Says who holds a lock that is not a call's, so that the deadlock search knows which waiting requests delay its release. An owner (a user
@@ -106,6 +106,14 @@ export class Locks {
     if (hold.call !== undefined) this.waiters.calls.addHold(hold)
   }
 
+  /** Makes a hold a user's lease, or moves the end of that lease. */
+  setLease(hold: LockHold, deadlineMs: number, untilMs: number): void {
+    const { timers } = this.core
+    if (hold.lease !== undefined) timers.clear(hold.lease)
+    hold.lease = new UserLease(hold, deadlineMs, untilMs)
+    timers.set(hold.lease)
+  }
+
   /** Returns the hold on a lock of the owner's call that got this token. */
   holdOfCall(lock: Lock, owner: Owner, token: number): LockHold | undefined {
     const hold = this.waiters.calls.holdOf(token, lock)
@@ -144,6 +152,7 @@ export class Locks {
     lock.removeHold(hold)
     session.lockCount -= 1
     if (hold.call !== undefined) this.waiters.calls.removeHold(hold)
+    if (hold.lease !== undefined) core.timers.clear(hold.lease)
     core.emitToken('lock.released', session.namespace, nameOf(lock.key), session.id, owner.name, hold.token)
     if (delayMs > 0) this.#startLockDelay(lock, delayMs)
     if (lock.firstHold === undefined && lock.firstClaim === undefined && lock.delay === undefined) {

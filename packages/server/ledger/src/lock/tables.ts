@@ -29,6 +29,8 @@ const shape = rowOf({
   overlaps: optional(list(tuple(count, count, count, count))),
   /** The holds that belong to a call: [order, index into `callKinds`, passes]. */
   calls: optional(list(tuple(count, count, count))),
+  /** The end of the first hold, if it is a user's lease: [in cluster time, in wall clock time]. */
+  lease: optional(tuple(ms, ms)),
 })
 export type LockRow = TypeOf<typeof shape>
 
@@ -55,6 +57,7 @@ export const lockTable: Table<'l', LockRow> = {
         if (overlap !== undefined) [, hold.firstToken, hold.upgradeToken, hold.sharedCount] = overlap
         const call = calls?.get(order)
         if (call !== undefined) [hold.call, hold.passes] = [callKinds[call[1]], call[2]]
+        if (value.lease !== undefined && order === value.holds[0]![6]) locks.setLease(hold, ...value.lease)
         link(order, () => locks.add(hold))
       }
     }

@@ -6,6 +6,7 @@ import { type Found, refuse } from '../result.ts'
 import type { State } from '../state.ts'
 import { checkReason } from './end.ts'
 import { releaseHolding } from './give-up.ts'
+import { closeKeeperIfEmpty } from './keepers.ts'
 
 // With `holding.forceRelease`, an administrator takes a lock, a reserved code or semaphore permits away from their
 // holder. The holder may continue to work as if it had them. Only the fencing token of a lock protects against its
@@ -42,6 +43,7 @@ export const holdingForceRelease: SessionCommand<'holding.forceRelease', Looked>
         reason,
         namespace,
       })
+      closeKeeperIfEmpty(state.sessions, owner.session)
     }
     return { ok: true, value: { ended: holdings.length } }
   },

@@ -42,7 +42,8 @@ export function checkOutstanding(
   const full = namespaces.check(session.namespace, 'requests')
   if (full === undefined) return undefined
   const { op } = operation
-  if (op === 'session.close' || op === 'session.renew' || op === 'seat.release') return undefined
+  if (op === 'session.close' || op === 'session.renew' || op === 'seat.release' || op === 'lock.leaseRelease')
+    return undefined
   if (finishingCommands.has(op) && session.owners.size > 0) return undefined
   // The memory for requests is full, so refuse new grants to a session without a connection, however few stored
   // answers it has. Such sessions never acknowledge answers, so many of them with a few answers each can fill the

@@ -69,7 +69,7 @@ function viewOf(session: Session): ResultOf<'session.get'> {
     waiting: session.waiting.size,
     openedMs: session.openedMs,
     grants: session.grantCount,
-    ...(session.isKeeper && { holdsSeats: true }),
+    ...(session.isKeeper && (session.keepsSeats ? { holdsSeats: true } : { holdsLeases: true })),
     ...(credential && { principal: credential.name }),
     // Show the serial only for a certificate. The serial of a token is a part of its hash, which only administrators
     // may see.

@@ -24,7 +24,7 @@ export class Sessions {
   add(session: Session): void {
     this.table.set(session.id, session)
     this.byKey.set(session.key, session)
-    if (session.isKeeper)
+    if (session.keepsSeats)
       this.keepers.set(session.namespace, [...(this.keepers.get(session.namespace) ?? []), session])
     session.account = this.core.namespaces.open(session.namespace)
     count(session, 1)
@@ -54,7 +54,7 @@ export class Sessions {
     // ending.
     if (this.byKey.get(session.key) === session) this.byKey.delete(session.key)
     count(session, -1)
-    if (!session.isKeeper) return
+    if (!session.keepsSeats) return
     const others = this.keepers.get(session.namespace)!.filter((keeper) => keeper !== session)
     if (others.length > 0) this.keepers.set(session.namespace, others)
     else this.keepers.delete(session.namespace)

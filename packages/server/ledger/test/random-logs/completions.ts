@@ -51,6 +51,21 @@ const oneWanted: Completion = ({ feature, product, module }, { random, word }) =
   return product === undefined ? { ...none, feature: feature ?? word('feature') } : { ...none, product }
 }
 
+/** Returns the fields of a lock request under one of the users' leases in the session's namespace, if there is one. */
+function saveOf({ stored }: Member, { namespace }: Session): Fields | undefined {
+  const prefix = `l/${namespace}\0`
+  for (const [key, json] of stored) {
+    const row = key.startsWith(prefix) ? (JSON.parse(json) as LockRow) : undefined
+    if (row?.lease === undefined) continue
+    const [, user, , token] = row.holds[0]!
+    const locks = [{ name: key.slice(prefix.length), mode: 'exclusive' }]
+    return { locks, waitMs: 0, lease: { application: 'shop', user, token } }
+  }
+  return undefined
+}
+
+const leaseTime: Completion = (_, { random }) => ({ durationMs: random.pick([2_000, 5_000, 600_000]) })
+
 function nextVersion({ stored }: Member, key: string): number {
   return JSON.parse(stored.get(key) ?? '{"version":0}').version + 1
 }
@@ -69,7 +84,7 @@ const completions: Readonly<Record<string, Completion>> = {
     generation,
     term: member.ledger.term,
   }),
-  'lock.acquire': ({ within, proofs, hints }, { session, random, member }) => {
+  'lock.acquire': ({ within, proofs, hints, lease }, { session, random, member }) => {
     const heldTokens = () =>
       [...member.stored]
         .filter(([key]) => key.startsWith('l/'))
@@ -80,6 +95,8 @@ const completions: Readonly<Record<string, Completion>> = {
       within: within && [Math.max(1, session.lastId - random.below(3))],
       proofs: proofs && heldTokens(),
       hints: hints && heldTokens(),
+      lease: undefined,
+      ...(lease !== undefined && saveOf(member, session)),
     }
   },
   'holding.forceRelease': (_, { random }) => (random.chance(0.5) ? { kind: 'lock', session: undefined } : {}),
@@ -98,6 +115,8 @@ const completions: Readonly<Record<string, Completion>> = {
     durationMs: situation.random.pick([1_000, 5_000, 600_000]),
   }),
   'seat.release': oneWanted,
+  'lock.leaseAcquire': leaseTime,
+  'lock.leaseTakeOver': leaseTime,
   // A site borrows its units as a user with this name.
   'license.borrow': (_, { random, word }) =>
     random.chance(0.15)

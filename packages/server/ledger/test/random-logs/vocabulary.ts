@@ -40,6 +40,7 @@ export function wordsOf(random: Random, wallMs: () => number): Words {
     owner: one('u2', 'u1', 'u3'),
     holder: one('t2', 't1', 't3'),
     installation: one('production', 'production', 'production', 'production', 'homologation'),
+    application: one('shop', 'shop', 'shop', 'mill'),
     client: one('app-2', 'app-1'),
     serial: one('b2', 'a1'),
     site: one('recife', 'recife', 'belem'),

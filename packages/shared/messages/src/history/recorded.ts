@@ -1,5 +1,6 @@
-/** What a program may do, too, and what still gets a line. Locks, numbers and check-outs get none. */
+/** What a program may do, too, and what still gets a line. Ordinary locks, numbers and check-outs get none. */
 const ofClients: ReadonlySet<string> = new Set([
+  'lock.leaseTakeOver',
   'semaphore.set',
   'sequence.define',
   'sequence.ensureAtLeast',

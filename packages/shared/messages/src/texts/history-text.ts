@@ -9,6 +9,9 @@ type HistoryLine = Readonly<Record<'kind' | 'name' | 'value' | 'reason', string>
   readonly count?: number | undefined
 }
 
+/** Matches the two users of a take-over, which the ledger writes as JSON strings. */
+const TAKEN_OVER = /^("(?:[^"\\]|\\.)*") -> ("(?:[^"\\]|\\.)*")$/
+
 /** A line as a sentence. One of a newer cluster stays as it came. */
 export function historyText(texts: Wording, line: HistoryLine, momentText = formatMoment): string {
   const text = line.title ?? eventText(texts, line, momentText) + usersText(texts, line)
@@ -45,6 +48,9 @@ function eventText(texts: Wording, line: HistoryLine, momentText: (wallMs: numbe
   }
   const [, what, client, owner] = (kind === 'holding.taken' && /^(\w+) (.*?) \[(.+)\]$/s.exec(value)) || []
   if (owner !== undefined) return texts.get('history.takenFrom', { name, what, client, owner, reason })
+  const [, from, to] = (kind === 'lock.takenOver' && TAKEN_OVER.exec(value)) || []
+  if (to !== undefined)
+    return texts.get('history.takenOverFrom', { name, from, to }) + (reason && `: ${reason}`)
   // Where a kind has a text that ends with a dot, it is for lines without a value.
   const variants = [...(reason === '' ? [] : [`.${reason}`]), ...(value === '' ? ['.'] : []), '']
   // The command `tranca drill` removes its temporary namespace with the operations that remove a tenant. For such a

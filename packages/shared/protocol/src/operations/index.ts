@@ -61,6 +61,9 @@ import { lockAcquire } from './lock-acquire.ts'
 import { lockDowngrade } from './lock-downgrade.ts'
 import { lockGet } from './lock-get.ts'
 import { lockLease } from './lock-lease.ts'
+import { lockLeaseAcquire } from './lock-lease-acquire.ts'
+import { lockLeaseRelease } from './lock-lease-release.ts'
+import { lockLeaseTakeOver } from './lock-lease-take-over.ts'
 import { lockList } from './lock-list.ts'
 import { lockRelease } from './lock-release.ts'
 import { markShow } from './mark-show.ts'
@@ -202,6 +205,9 @@ export const operationList = [
   lockGet,
   lockList,
   codeList,
+  lockLeaseAcquire,
+  lockLeaseTakeOver,
+  lockLeaseRelease,
   semaphoreSet,
   semaphoreDelete,
   semaphoreAcquire,

@@ -1,8 +1,9 @@
 import { limits } from '../limits.ts'
 import { operation } from '../operation.ts'
-import { list, readField, readOptional } from '../schema/containers.ts'
+import { list, readField, readOptional, struct } from '../schema/containers.ts'
 import { boolean, count, integer, name } from '../schema/scalars.ts'
 import { byDefault, documented, optional, since } from '../schema/schema.ts'
+import { leaseHolder } from './lease-shapes.ts'
 import { lockCall, lockRequests, owner, ownerless, token, waitMs } from './shapes.ts'
 
 const wait = byDefault(waitMs, 0)
@@ -46,6 +47,13 @@ const hints = since(
     "Tokens of locks of this session that may stay held until this request ends. If the field is present, even empty, the owner's handles and re-entrant locks are hints too. A hint never grants a lock. A cycle through one ends after 5 s.",
   ),
 )
+const lease = since(
+  10,
+  optional(
+    struct({ ...leaseHolder, token }),
+    "Locks the names under this user's lease, as a `block`, and never waits. It is refused with `notHolder` unless the lease has all names and this token, and with `held` while another request holds a name under it.",
+  ),
+)
 const counts = documented(
   list(count, { max: limits.locksPerRequestMax }),
   'How many times the owner holds each name now, in the order of `locks`. With `call`, each count is 1.',
@@ -74,6 +82,7 @@ export const lockAcquire = operation({
     proofs,
     hints,
     ownerless,
+    lease,
   },
   result: { token, counts },
   example: { owner: 'u1', locks: [{ name: 'SA1000001' }], waitMs: 5_000 },
@@ -92,7 +101,10 @@ export const lockAcquire = operation({
     const proven = readOptional(reader, proofs)
     const hinted = readOptional(reader, hints)
     const isOwnerless = readOptional(reader, ownerless)
-    if ((isOfTask ?? ownTokens ?? isScoped ?? names ?? isUnsure ?? proven ?? isOwnerless) === undefined) {
+    const under = readOptional(reader, lease)
+    if (
+      (isOfTask ?? ownTokens ?? isScoped ?? names ?? isUnsure ?? proven ?? isOwnerless ?? under) === undefined
+    ) {
       // Nearly every request has one of these forms. Whole literals are faster to build than spreads.
       if (call === undefined && hinted === undefined)
         return { op: 'lock.acquire', owner: who, locks, waitMs: waits, priority: rank }
@@ -117,6 +129,7 @@ export const lockAcquire = operation({
       ...(proven && { proofs: proven }),
       ...(hinted && { hints: hinted }),
       ...(isOwnerless !== undefined && { ownerless: isOwnerless }),
+      ...(under && { lease: under }),
     }
   },
   buildResult: (reader) => ({ token: readField(reader, token), counts: readField(reader, counts) }),

@@ -3,7 +3,7 @@ import { operation } from '../operation.ts'
 import { list, struct } from '../schema/containers.ts'
 import { count, oneOf, text } from '../schema/scalars.ts'
 import { byDefault, optional } from '../schema/schema.ts'
-import { holdsSeats, owner, sessionFields, sessionId } from './shapes.ts'
+import { holdsLeases, holdsSeats, owner, sessionFields, sessionId } from './shapes.ts'
 
 const holding = struct({
   kind: oneOf('lock', 'code', 'semaphore', 'license', 'reservation'),
@@ -38,6 +38,7 @@ export const sessionGet = operation({
       'Indexes in `held`, from 0, of what the session does not hold.',
     ),
     holdsSeats,
+    holdsLeases,
   },
   example: { session: 17 },
   exampleResult: {

@@ -2,7 +2,7 @@ import { operation } from '../operation.ts'
 import { struct } from '../schema/containers.ts'
 import { count } from '../schema/scalars.ts'
 import { optional } from '../schema/schema.ts'
-import { holdsSeats, limit, many, sessionFields } from './shapes.ts'
+import { holdsLeases, holdsSeats, limit, many, sessionFields } from './shapes.ts'
 
 /** Lists the sessions of all namespaces, sorted by session id. */
 export const sessionList = operation({
@@ -13,7 +13,7 @@ export const sessionList = operation({
   scope: 'namespace',
   doc: 'Sessions of all namespaces, in the order of their numbers.',
   fields: { after: optional(count, "The last page's `next`."), limit },
-  result: { sessions: many(struct({ ...sessionFields, holdsSeats })), next: optional(count) },
+  result: { sessions: many(struct({ ...sessionFields, holdsSeats, holdsLeases })), next: optional(count) },
   example: { limit: 2 },
   exampleResult: {
     sessions: [

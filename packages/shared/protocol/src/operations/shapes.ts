@@ -112,6 +112,10 @@ export const holder = struct({
   sinceMs: wallMs,
   count,
   firstToken: optional(count, 'Token of the first grant of a lock, if a later grant has brought `token`.'),
+  untilMs: optional(
+    count,
+    "Only for a user's lease: its end, in milliseconds since 1970. `owner` is then the user, and `client` the application.",
+  ),
 })
 
 export const waiter = struct({
@@ -310,6 +314,10 @@ export const sessionFields = {
  * after the list `sessionFields` was released. Fields are encoded by position, so adding it to that list would shift
  * the field `lost`, which follows the list in the result of `session.get`.
  */
+export const holdsLeases = optional(
+  boolean,
+  "True: the cluster keeps this session itself, for the users' leases of the application that `client` names.",
+)
 export const holdsSeats = optional(
   boolean,
   'True: the cluster has opened this session to hold seats. It has no client.',

@@ -1,7 +1,10 @@
 import type { ResultOf } from '@tranca/protocol'
 import type { Checker, Complain, Step, Who } from './checker.ts'
 
-/** A mutex has at most one exclusive holder, and then no other; a semaphore never more in use than it has. */
+/**
+ * A mutex has at most one exclusive holder, and then no other, except one save of the user who has its lease. A semaphore
+ * never has more in use than its total.
+ */
 export class OneHolder implements Checker {
   readonly name = 'one holder'
   readonly #complain: Complain
@@ -19,7 +22,10 @@ export class OneHolder implements Checker {
         if (!got.ok) continue
         const { holders } = got.value as ResultOf<'lock.get'>
         const owners = new Set(holders.map(({ session, owner }) => `${session} ${owner}`))
-        if (owners.size > 1 && holders.some(({ mode }) => mode === 'exclusive'))
+        const [lease, save] = holders
+        const isSave =
+          holders.length === 2 && lease!.untilMs !== undefined && save!.owner.startsWith(`${lease!.owner} (`)
+        if (owners.size > 1 && !isSave && holders.some(({ mode }) => mode === 'exclusive'))
           this.#complain(`${who.name}, entry ${index}: ${name} is held by ${[...owners].join(' and ')}`)
       } else if (kind === 'semaphore.granted') {
         const got = ledger.query({ op: 'semaphore.get', namespace, name })
