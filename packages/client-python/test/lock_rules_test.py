@@ -18,6 +18,7 @@ from unittest import mock
 from connector_test import ADDRESSES, HOUR_MS, PATIENCE_S, Case
 
 import tranca
+from tranca import aio
 from tranca._line import Line
 from tranca._lock_call import LISTED_HANDLES_MAX
 
@@ -161,6 +162,8 @@ class Proofs(Case):
             self.assertEqual((error.code, self.holders(connector, "a")), ("levelTooLow", []))
             self.assertRegex(str(error), "upgrade all members.*tranca upgrade check$")
             self.assertTrue(connector.lock_lease("a").try_acquire(HOUR_MS))
+            with self.assertRaisesRegex(tranca.Refused, "levelTooLow.*upgrade all members"):
+                connector.lock_lease("b", application="shop", user="maria").acquire(HOUR_MS)
 
     def test_a_block_that_is_never_entered_is_reported(self):
         script = (
@@ -184,6 +187,58 @@ class Leases(Case):
     def test_forked_workers_that_share_a_lease_object_are_different_holders(self):
         lease = tranca.Connector(ADDRESSES, self.namespace).lock_lease("a")
         self.assertEqual([in_fork(lambda: lease.try_acquire(HOUR_MS)) for _ in range(2)], [True, False])
+
+
+class EditLocks(Case):
+    def test_a_save_runs_under_the_lease_and_not_after_a_take_over(self):
+        one, two = self.blocking(), self.blocking()
+        maria, again, bia = [
+            server.lock_lease("a", application="shop", user=user) for server, user in [(one, "maria"), (two, "maria"), (two, "bia")]
+        ]
+        self.assertIsNone(bia.holder())
+        maria.acquire(HOUR_MS)
+        self.assertEqual((bia.holder(), bia.try_acquire(HOUR_MS)), (("maria", "shop", maria.since_ms, maria.since_ms + HOUR_MS), False))
+        with maria.save(str(maria.token)) as lock, one.lock("a", wait_ms=0):
+            self.assertGreater(lock.token, maria.token)
+            for click in (maria, again):
+                error = refusal_of(lambda click=click: click.save(maria.token))
+                self.assertEqual((error.code, error.detail["isSaving"]), ("held", True))
+            self.assertRaisesRegex(tranca.Refused, "held", bia.take_over, HOUR_MS)
+        again.renew(HOUR_MS)
+        bia.take_over(HOUR_MS, "at lunch")
+        self.assertEqual((again.token, bia.token > maria.token), (maria.token, True))
+        error = refusal_of(lambda: maria.save(maria.token))
+        self.assertEqual((error.code, error.detail["user"], error.detail["untilMs"]), ("notHolder", "bia", bia.until_ms))
+        self.assertRaisesRegex(tranca.Refused, "notHolder", maria.renew, 0)
+        self.assertEqual([maria.release(), bia.release(), self.holders(one, "a")], [False, True, []])
+
+    def test_asyncio_has_the_same_calls(self):
+        async def edit():
+            async with aio.Connector(ADDRESSES, self.namespace) as connector:
+                maria, bia = [connector.lock_lease("a", application="shop", user=user) for user in ("maria", "bia")]
+                await maria.acquire(HOUR_MS)
+                await bia.take_over(HOUR_MS)
+                with self.assertRaisesRegex(tranca.Refused, "notHolder"):
+                    async with maria.save(maria.token):
+                        self.fail("the block has run")
+                async with bia.save(bia.token) as lock:
+                    self.assertTrue(lock.is_held)
+                return (await maria.holder()).user, await bia.release()
+
+        self.assertEqual(asyncio.run(edit()), ("bia", True))
+
+    def test_wrong_arguments_are_named(self):
+        connector = self.blocking()
+        for field, options in [
+            ("application", {"user": "maria"}),
+            ("user", {"application": "shop", "user": None}),
+            ("key", {"application": "shop", "user": "maria", "key": "k"}),
+        ]:
+            self.assertRaisesRegex(ValueError, f"^{field}: ", connector.lock_lease, "a", **options)
+        lease = connector.lock_lease("a", application="shop", user="maria")
+        for token in (None, "", "1e3", -1, True):
+            self.assertRaisesRegex(ValueError, "^token: ", lease.save, token)
+        self.assertRaisesRegex(ValueError, "^duration_ms: ", lease.acquire, 0)
 
 
 class Transactions(Case):

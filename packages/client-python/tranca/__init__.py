@@ -21,6 +21,7 @@ from ._sequence import Sequence
 from ._settler import DrawnNumber
 from ._task_lock import TaskLock
 from ._tls import tls
+from ._user_lease import LeaseHolder, UserLease
 from .client import Client, connect
 from .cores import count_cores, processor_feature
 from .errors import Closed, Refused, SessionLost, TrancaError, Unreachable
@@ -36,6 +37,7 @@ __all__ = [
     "DrawnNumbers",
     "Grant",
     "HeldLock",
+    "LeaseHolder",
     "Lock",
     "LockLease",
     "Number",
@@ -51,6 +53,7 @@ __all__ = [
     "TrancaError",
     "Transaction",
     "Unreachable",
+    "UserLease",
     "Watch",
     "connect",
     "count_cores",

@@ -8,7 +8,7 @@ import threading
 from collections.abc import Callable, Iterable
 from contextlib import suppress
 from functools import partial
-from typing import Any
+from typing import Any, overload
 
 from ._databases import Databases
 from ._gateway import EmergencyGateway, Endpoint
@@ -21,6 +21,7 @@ from ._sessions import Sessions
 from ._steps import BLOCKING, Block, Runner, Steps, call
 from ._table import Table
 from ._task_lock import TaskLock
+from ._user_lease import NOT_GIVEN, UserLease
 from .client import Client
 from .errors import SessionLost
 from .owner import WAIT_FOREVER, Owner, full_names
@@ -113,8 +114,18 @@ class BaseConnector(Block):
         identity = {name: value for name, value in wanted.items() if value is not None}
         return Seat(self._ask_granter, self._runner, {**identity, "user": user, "group": group, "company": company, "host": host}, about)
 
-    def lock_lease(self, names: str | Iterable[str], key: str | None = None) -> LockLease:
+    @overload
+    def lock_lease(self, names: str | Iterable[str], key: str | None = None) -> LockLease: ...
+
+    @overload
+    def lock_lease(self, names: str | Iterable[str], *, application: str, user: str) -> UserLease: ...
+
+    def lock_lease(
+        self, names: str | Iterable[str], key: str | None = None, *, application: Any = NOT_GIVEN, user: Any = NOT_GIVEN
+    ) -> LockLease | UserLease:
         """As `Client.lock_lease`."""
+        if application is not NOT_GIVEN or user is not NOT_GIVEN:
+            return UserLease(self.owner, names, key, application, user)
         return LockLease(self.owner("")._live, self._runner, self.namespace, names, key)
 
     def numbers(self, connect: Any) -> Numbers:

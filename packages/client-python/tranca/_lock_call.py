@@ -42,6 +42,8 @@ class LockCall:
     is_reentrant: bool = False
     # The owner serves only this call.
     is_single_use: bool = False
+    # The field `lease` of a save. Only the cluster can check it, so such a call borrows no name.
+    lease: dict[str, Any] | None = None
 
     def __post_init__(self) -> None:
         if not all(isinstance(name, str) for name in self.names):
@@ -89,7 +91,7 @@ class LockCall:
         lock._outer = [outer for outer in dict.fromkeys(proven) if outer._is_open]
         fresh = self.names
         for grant in reversed(_grants_of(lock._outer)):
-            if grant.name_set.isdisjoint(fresh) or self._upgrades(grant):
+            if self.lease or grant.name_set.isdisjoint(fresh) or self._upgrades(grant):
                 continue
             lock._use(grant)
             grant._must_be_kept("lock.acquire")
@@ -118,7 +120,7 @@ class LockCall:
         if fresh:
             fields = {"locks": [{"name": name, "mode": self.mode} for name in fresh], "waitMs": self.wait_ms, "priority": self.priority}
             terms = self._nesting(session, lock, around)
-            _, holding, result = yield from self.owner._hold("lock.acquire", {**fields, **terms}, session)
+            _, holding, result = yield from self.owner._hold("lock.acquire", {**fields, **terms, "lease": self.lease}, session)
             release = {"owner": self.owner.name, "names": fresh, "token": result["token"], "mode": self.mode}
             lock._own = LockGrant(session, lock._runner, holding, release, result)
             lock._use(lock._own)

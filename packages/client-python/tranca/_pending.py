@@ -55,9 +55,10 @@ class Pending(Future):
 
     @property
     def needs_calls(self) -> bool:
-        """A member without the feature `calls` would ignore fields of this request, and let a second call into its lock."""
+        """A member without the feature `calls` would ignore fields of this request, and let a second call into its lock.
+        It does not know the leases of users either."""
         if self.operation not in ("lock.acquire", "bundle"):
-            return False
+            return self.operation in ("lock.leaseAcquire", "lock.leaseTakeOver", "lock.leaseRelease")
         parts = self.fields.get("parts") or [self.fields]
         return any(part.get(field) is not None for part in parts for field in ("call", "proofs", "hints"))
 

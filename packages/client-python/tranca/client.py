@@ -4,7 +4,7 @@ import math
 import os
 import socket
 from collections.abc import Iterable
-from typing import Any, Optional, Union
+from typing import Any, Optional, Union, overload
 
 from ._databases import Databases
 from ._line import DialOptions, host_and_port
@@ -13,6 +13,7 @@ from ._numbers import Numbers
 from ._session import Session
 from ._steps import BLOCKING, Block, Future, Steps, call
 from ._threads import warn_of_green_threads
+from ._user_lease import NOT_GIVEN, UserLease
 from .owner import Owner
 from .watch import Feed, Watch
 
@@ -100,9 +101,19 @@ class Client(Block):
         """A user or thread: locks, numbers and licenses are taken through it."""
         return Owner(self._session, name, self._runner)
 
-    def lock_lease(self, names: Union[str, Iterable[str]], key: Optional[str] = None) -> LockLease:
+    @overload
+    def lock_lease(self, names: Union[str, Iterable[str]], key: Optional[str] = None) -> LockLease: ...
+
+    @overload
+    def lock_lease(self, names: Union[str, Iterable[str]], *, application: str, user: str) -> UserLease: ...
+
+    def lock_lease(
+        self, names: Union[str, Iterable[str]], key: Optional[str] = None, *, application: Any = NOT_GIVEN, user: Any = NOT_GIVEN
+    ) -> Union[LockLease, UserLease]:
         """A lock that is held for a time, also beyond this session. The object alone takes nothing. `key` is any text. Without
-        it, each `acquire` is a new holder."""
+        it, each `acquire` is a new holder. With `application` and `user`, it is an edit lock, which belongs to that user."""
+        if application is not NOT_GIVEN or user is not NOT_GIVEN:
+            return UserLease(self.owner, names, key, application, user)
         return LockLease(self.owner("")._live, self._runner, self.namespace, names, key)
 
     def numbers(self, connect: Any) -> Numbers:
