@@ -8,6 +8,7 @@ import secrets
 import sys
 import tempfile
 import unittest
+import warnings
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import closing
 from datetime import timedelta
@@ -93,10 +94,14 @@ class Store(View):
         return store(request, order)
 
 
-@method_decorator(locked("order/{order}"), name="dispatch")
 class StoreAsync(View):
     async def post(self, request, order):
         return await store_async(request, order)
+
+
+@method_decorator(locked("order/{order}"), name="dispatch")
+class EndsEarly(StoreAsync):
+    pass
 
 
 def take_over(request, order):
@@ -119,7 +124,8 @@ urlpatterns = [
     path("store/<int:order>", locked("order/{order}", wait_ms=timedelta(milliseconds=20))(store)),
     path("async/<int:order>", locked(lambda _request, order: f"order/{order}")(store_async)),
     path("class/<int:order>", Store.as_view()),
-    path("async-class/<int:order>", StoreAsync.as_view()),
+    path("async-class/<int:order>", locked("order/{order}")(StoreAsync.as_view())),
+    path("early/<int:order>", EndsEarly.as_view()),
     path("two/<int:order>", locked(["customer"])(locked("order/{order}")(store))),
     path("below", locked("a")(transaction.non_atomic_requests(lambda request: in_atomic(request)))),
     path("above", transaction.non_atomic_requests(locked("a")(in_atomic))),
@@ -220,7 +226,9 @@ class ViewsOnMember(Views):
 
     def test_a_forked_worker_has_its_own_session(self):
         session = connector().client().session
-        child = os.fork()
+        with warnings.catch_warnings():
+            warnings.simplefilter("ignore", DeprecationWarning)  # Python warns of a fork beside threads.
+            child = os.fork()
         if child == 0:
             try:
                 os._exit(0 if connector().client().session != session else 1)
@@ -238,9 +246,10 @@ class ViewsInMemory(Views):
         connector().advance(50)
 
     def test_a_lock_that_would_end_before_its_async_view_is_refused(self):
-        if django.VERSION >= (4, 1):
-            self.assertRaisesRegex(TypeError, "around the result of as_view", self.maria.post, "/async-class/1")
+        self.assertRaisesRegex(TypeError, "around the result of as_view", self.maria.post, "/early/1")
         self.assertEqual(self.invoices(), [])
+        if django.VERSION >= (4, 1):
+            self.assertEqual((self.maria.post("/async-class/1").status_code, was_free), (200, [False]))
 
     def test_a_name_stays_text_in_the_answer_to_a_browser(self):
         self.browser_of("<b>{x}").get("/edit/1")

@@ -24,6 +24,7 @@ from django.db import connection, transaction
 from django.http import HttpResponse
 from django.urls import path
 from sqlalchemy.orm import Session
+from tranca.testing import MemoryConnector
 
 folder = tempfile.TemporaryDirectory()
 FILE = os.path.join(folder.name, "erp.db")
@@ -164,6 +165,13 @@ class SQLAlchemy(Case):
         with connector.lock("order"), self.session.begin():
             self.store()
         self.assertEqual(self.count(), 3)
+
+    def test_the_connector_in_memory_follows_the_transaction(self):
+        memory = MemoryConnector()
+        for end, value in ((self.session.rollback, 1), (self.session.commit, 1), (self.session.commit, 2)):
+            self.session.execute(sqlalchemy.text(INSERT))
+            self.assertEqual(int(tranca.sqlalchemy.draw(memory, self.session, "invoice").value), value)
+            end()
 
     def test_a_commit_after_the_lock_of_its_draw_rolls_back(self):
         with connector.lock("order"):

@@ -72,7 +72,7 @@ class Contract(unittest.TestCase):
     def test_a_user_keeps_one_unit_until_the_release(self) -> None:
         grants = [seat.acquire(HOUR) for seat in (self.seat("Maria"), self.seat("maria"), self.seat("maria", company="02"), self.seat("ana"))]
         self.assertEqual([(one.is_new, one.status) for one in grants], [(True, "inUse"), (False, "inUse"), (True, "waived"), (True, "inUse")])
-        with self.fails("exhausted", would="refuse") as caught:
+        with self.fails("exhausted", cause="exhausted") as caught:
             self.seat("caio").acquire(HOUR)
         self.assertRegex(caught.exception.detail["ticket"], r"^\w{4}-\w{4}$")
         self.assertEqual([(one.user, one.company) for one in self.tranca.seats()], [("maria", ""), ("maria", "02"), ("ana", "")])
@@ -88,7 +88,7 @@ class Contract(unittest.TestCase):
         self.assertTrue(self.seat("maria").acquire(HOUR).is_new)
 
     def test_an_unknown_product_is_refused(self) -> None:
-        with self.fails("unknownProduct", would="refuse"):
+        with self.fails("notInContract", cause="notInContract"):
             self.tranca.seat(PRODUCT + 1, user="maria", group="sales").acquire(HOUR)
         with self.fails("unknownProduct"):
             self.tranca.free_units(PRODUCT + 1)
@@ -215,7 +215,7 @@ class Contract(unittest.TestCase):
                 self.fail("the lock was granted")
             with self.fails("nestedTransaction"), numbers.transaction():
                 self.fail("the transaction has begun")
-        with self.fails("transactionEnded"):
+        with self.fails("invalid"):
             tx.draw("invoice")
         with closing(self.connect()) as connection, self.fails("notInTransaction"):
             connection.isolation_level = None

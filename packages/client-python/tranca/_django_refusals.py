@@ -49,7 +49,7 @@ def response_to(request: Any, error: TrancaError) -> Any:
 
 def _kind_of(code: str, detail: dict[str, Any]) -> str | None:
     # Only the refusal of a license has this field. It has no ticket if the cluster keeps no refusals.
-    if "would" in detail:
+    if "cause" in detail:
         return "license"
     if code in _BUSY:
         return "edited" if "user" in detail and not detail.get("isSaving") else "busy"

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import asyncio
 import functools
+import inspect
 import math
 import re
 from collections.abc import Callable, Iterable
@@ -28,6 +29,7 @@ WAIT = timedelta(seconds=3)
 LEASE_DURATION = timedelta(minutes=10)
 TOKEN_FIELD = "lease_token"
 TOKEN_HEADER = "Tranca-Lease-Token"
+ENDS_EARLY = "the lock would end before this async view runs: put the decorator around the result of as_view()"
 
 _View = TypeVar("_View", bound=Callable[..., Any])
 Names = Union[str, Iterable[str], Callable[..., Union[str, Iterable[str]]]]
@@ -117,11 +119,16 @@ def _around_view(names: Names, guard: Callable[[Any, list[str], Callable[[], Any
                 for alias in connections:
                     if connections.settings[alias]["ATOMIC_REQUESTS"] and alias not in inner and alias not in list(outer):
                         transactions.enter_context(transaction.atomic(alias))
-                return (sync.async_to_sync(view) if is_async else view)(*args, **kwargs)
+                response = (sync.async_to_sync(view) if is_async else view)(*args, **kwargs)
+            # The method `dispatch` of an async class-based view is a plain function that returns a coroutine.
+            if inspect.iscoroutine(response):
+                response.close()
+                raise TypeError(ENDS_EARLY)
+            return response
 
         def run(request: Any, *args: Any, **kwargs: Any) -> Any:
             if has_event_loop():
-                raise TypeError("the lock would end before this async view runs: put the decorator around the result of as_view()")
+                raise TypeError(ENDS_EARLY)
             if callable(patterns):
                 filled = list_of_names(patterns(request, *args, **kwargs))
             else:

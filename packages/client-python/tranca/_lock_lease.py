@@ -14,6 +14,7 @@ import os
 from collections.abc import Callable, Iterable
 from typing import Any
 
+from ._durations import Duration, to_ms
 from ._held import Fields
 from ._pending import Pending
 from ._real_time import time
@@ -55,14 +56,14 @@ class LockLease:
         self._unused_keys = {os.getpid(): self.key}
 
     @call
-    def acquire(self, duration_ms: float, wait_ms: float = 0) -> Steps[None]:
+    def acquire(self, duration_ms: Duration, wait_ms: Duration = 0) -> Steps[None]:
         """Takes all names or none, for `duration_ms` from the grant: at least 2 s, and at most 24 h. If a given key has the
         lease already, its time begins anew. Refused `held`, or `timeout` when the wait is over. After an error that is no refusal, or
         a cancelation, the lease may be held: `release` ends it."""
         return self._acquire(duration_ms, wait_ms)
 
     @call
-    def try_acquire(self, duration_ms: float, wait_ms: float = 0) -> Steps[bool]:
+    def try_acquire(self, duration_ms: Duration, wait_ms: Duration = 0) -> Steps[bool]:
         """As `acquire`, but False if somebody else has one of the names."""
         try:
             yield from self._acquire(duration_ms, wait_ms)
@@ -73,9 +74,10 @@ class LockLease:
         return True
 
     @call
-    def renew(self, duration_ms: float) -> Steps[None]:
+    def renew(self, duration_ms: Duration) -> Steps[None]:
         """The lease ends `duration_ms` from now, which may be earlier or later than before. Less than 2 s, also 0 or less, counts
         as 2 s. Refused `notHolder` if it has ended."""
+        duration_ms = to_ms(duration_ms)
         terms = self._terms(1 if isinstance(duration_ms, (int, float)) and duration_ms <= 0 else duration_ms)
         session = yield from self._begin(self.key)
         self.token = yield from self._prolong(session, terms)
@@ -104,8 +106,8 @@ class LockLease:
             raise ValueError(f"duration_ms: {duration_ms!r}, expected 1 to {DURATION_MAX_MS}")
         return {"owner": HOLDER, "names": self.names, "durationMs": math.ceil(duration_ms)}
 
-    def _acquire(self, duration_ms: float, wait_ms: float) -> Steps[None]:
-        terms = self._terms(duration_ms)
+    def _acquire(self, duration_ms: Duration, wait_ms: Duration) -> Steps[None]:
+        terms, wait_ms = self._terms(to_ms(duration_ms)), to_ms(wait_ms)
         if not isinstance(wait_ms, (int, float)):
             raise ValueError(f"wait_ms: {wait_ms!r}, expected a number")
         locks = [{"name": name, "mode": "exclusive"} for name in self.names]

@@ -31,9 +31,9 @@ class MemorySeats:
             shared = units.get((identity["user"], identity["group"]))
             unit = shared or next((unit for unit in range(1, self._products.get(product, 0) + 1) if unit not in units.values()), None)
             if unit is None:
-                cause = "exhausted" if product in self._products else "unknownProduct"
+                cause = "exhausted" if product in self._products else "notInContract"
                 holders = [{"user": user, "group": group} for user, group in units]
-                raise Refused("seat.acquire", cause, {"would": "refuse", "cause": cause, "holders": holders, "ticket": f"TEST-{grant:04}"})
+                raise Refused("seat.acquire", cause, {"cause": cause, "holders": holders, "ticket": f"TEST-{grant:04}"})
             status = "waived" if shared else "inUse"
             seat = {**identity, "grant": grant, "token": grant, "status": status, "units": 1, "unit": unit, "sinceMs": self._now_ms()}
             self._seats.append(seat)

@@ -7,6 +7,7 @@ import math
 from collections.abc import Callable, Iterable
 from typing import Any, NamedTuple
 
+from ._durations import Duration, to_ms
 from ._lock_call import INHERITED, LockCall
 from ._lock_lease import DURATION_MAX_MS
 from ._steps import Steps, call
@@ -54,13 +55,13 @@ class UserLease:
         self._runner = self._owner._runner
 
     @call
-    def acquire(self, duration_ms: float) -> Steps[None]:
+    def acquire(self, duration_ms: Duration) -> Steps[None]:
         """Takes all names or none, and renews those that the user has. The lease ends `duration_ms` from now: at least 2 s,
         and at most 24 h. Refused `held`, whose detail has `user`, `application`, `sinceMs` and `untilMs` if a user has the name."""
         return self._take("lock.leaseAcquire", duration_ms)
 
     @call
-    def try_acquire(self, duration_ms: float) -> Steps[bool]:
+    def try_acquire(self, duration_ms: Duration) -> Steps[bool]:
         """As `acquire`, but False if somebody else has one of the names."""
         try:
             yield from self._take("lock.leaseAcquire", duration_ms)
@@ -71,13 +72,13 @@ class UserLease:
         return True
 
     @call
-    def renew(self, duration_ms: float) -> Steps[None]:
+    def renew(self, duration_ms: Duration) -> Steps[None]:
         """The lease ends `duration_ms` from now. Less than 2 s, also 0 or less, counts as 2 s. Refused `notHolder` if the user
         does not have every name."""
         return self._take("lock.leaseAcquire", duration_ms, renewOnly=True)
 
     @call
-    def take_over(self, duration_ms: float, reason: str = "") -> Steps[None]:
+    def take_over(self, duration_ms: Duration, reason: str = "") -> Steps[None]:
         """As `acquire`, even if another user of the application has the lease. The cluster's history names both users, and
         `reason`. Refused `held` while a save runs (`isSaving` in the detail), or if anything else holds a name."""
         return self._take("lock.leaseTakeOver", duration_ms, reason=reason)
@@ -112,7 +113,8 @@ class UserLease:
     def _holder(self) -> dict[str, Any]:
         return {"application": self.application, "user": self.user}
 
-    def _take(self, operation: str, duration_ms: float, **more: Any) -> Steps[None]:
+    def _take(self, operation: str, duration_ms: Duration, **more: Any) -> Steps[None]:
+        duration_ms = to_ms(duration_ms)
         if not (isinstance(duration_ms, (int, float)) and (duration_ms > 0 or "renewOnly" in more) and duration_ms <= DURATION_MAX_MS):
             raise ValueError(f"duration_ms: {duration_ms!r}, expected 1 to {DURATION_MAX_MS}")
         terms = {"names": self.names, **self._holder(), "durationMs": math.ceil(max(1, duration_ms)), **more}
