@@ -159,7 +159,8 @@ class Browser {
 }
 
 const [maria, ana, caio] = await Promise.all(['maria', 'ana', 'caio'].map((name) => Browser.signIn(name)))
-const numbers = (count: number) => Array.from({ length: count }, (_, at) => `INV/${`${at + 1}`.padStart(6, '0')}`)
+const numbers = (count: number) =>
+  Array.from({ length: count }, (_, at) => `INV/${`${at + 1}`.padStart(6, '0')}`)
 const stored = async () =>
   (await sql<{ number: string }>('SELECT number FROM shop_invoice ORDER BY 1')).map(({ number }) => number)
 
@@ -167,7 +168,10 @@ await t.test('two users get seats, and a third one gets a ticket until one signs
   t.match(await maria!.ask('/'), { users: ['maria'], free: 1 })
   t.match(await caio!.ask('/'), { users: ['maria', 'caio'], free: 0 })
   t.match(await ana!.ask('/'), { status: 403, code: 'exhausted', ticket: /^\w{4}-\w{4}$/ })
-  t.match(await ana!.ask('/', undefined, 'text/html'), { status: 403, text: /Ticket: \w{4}-\w{4}.*Sign out/s })
+  t.match(await ana!.ask('/', undefined, 'text/html'), {
+    status: 403,
+    text: /Ticket: \w{4}-\w{4}.*Sign out/s,
+  })
   t.match(await caio!.ask('/accounts/logout/', {}), { status: 200 })
   t.match(await ana!.ask('/'), { users: ['maria', 'ana'] })
 })
@@ -210,8 +214,8 @@ await t.test('double clicks make one invoice, also after a restart of the databa
 
 await t.test('the command invoices the rest, and only the four workers have sessions', async (t) => {
   t.equal(await run('python manage.py invoice_all'), `${numbers(20).slice(16).join('\n')}\n`)
-  const ofWorkers = (await admin.request({ op: 'session.list', limit: 1_000 })).sessions.filter(({ client }) =>
-    /:\d+$/.test(client),
+  const ofWorkers = (await admin.request({ op: 'session.list', limit: 1_000 })).sessions.filter(
+    ({ client }) => /:\d+$/.test(client),
   )
   t.ok(ofWorkers.length <= 4, JSON.stringify(ofWorkers))
 })
