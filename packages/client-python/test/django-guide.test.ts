@@ -41,7 +41,8 @@ const admin = openAdmin(cluster.addresses, { deadlineMs: 60_000, ...cluster.netw
 t.teardown(() => admin.close())
 await admin.request({ op: 'key.install', file: exampleKey(vendor.privateKeyPem) })
 
-const programs = process.env.TRANCA_WEBSERVER ?? ''
+const programs = process.env.TRANCA_WEBSERVER
+if (programs === undefined) throw new Error('no gunicorn, expected: npm run test:erp -- django-guide')
 const env = {
   ...postgres.env,
   PATH: `${programs}${delimiter}${process.env.PATH}`,
@@ -74,35 +75,7 @@ for (const [name, file] of Object.entries({ 'ca.crt': ca, 'shop.crt': client.cer
   copyFileSync(file, join(site, name))
 
 const commands = blocks.at(-1)!.trim().split('\n')
-await t.test('the commands of the guide pass, with its unit tests', async (t) => {
-  t.match(await run(`(${commands.slice(0, -1).join(' && ')}) 2>&1`), /^Ran 2 tests.*\n\nOK$/m)
-})
-
-await t.test('mypy checks programs against the installed wheel', async (t) => {
-  const readme = exampleOf(todaysManual('packages/client-python/README.md'), 'python', cluster.addresses)
-  writeFileSync(join(site, 'example.py'), readme)
-  writeFileSync(
-    join(site, 'typed.py'),
-    `from datetime import timedelta
-from tranca import Connector, spec
-from tranca.django import connector, draw, locked
-from tranca.testing import MemoryConnector
-
-@locked("order/{order}", wait_ms=timedelta(seconds=1))
-def view(request: object, order: int) -> str:
-    return draw(connector(), "invoice", spec=spec(width=6)).text
-
-tranca: Connector = MemoryConnector()
-tranca.seat(4000, user="maria").acquire(timedelta(minutes=1))
-tranca.lock_lease("order", application="shop", user="maria").take_over(timedelta(minutes=1))
-`,
-  )
-  writeFileSync(join(site, 'wrong.py'), 'import typed\ntyped.tranca.seat(4000, user="maria").acquire("1")\n')
-  const mypy = `'${process.env.TRANCA_MYPY}/mypy' --python-executable '${programs}/python'`
-  t.match(await run(`${mypy} --check-untyped-defs example.py && ${mypy} --strict typed.py`), /^Success/)
-  t.match(await run(`${mypy} --strict wrong.py || true`), /^wrong\.py:2: .*\[arg-type\]\nFound 1 error/)
-})
-
+t.match(await run(`(${commands.slice(0, -1).join(' && ')}) 2>&1`), /^Ran 2 tests.*\n\nOK$/m)
 await run(`python manage.py shell -c '
 from django.contrib.auth.models import User
 from shop.models import Order
@@ -224,4 +197,29 @@ await t.test('an outage gets 503 before gunicorn kills the worker', async (t) =>
   await cluster.close()
   t.match(await maria!.ask('/'), { status: 503, code: /^(unreachable|sessionLost)$/ })
   t.notMatch(log, 'WORKER TIMEOUT')
+})
+
+await t.test('mypy checks programs against the installed wheel', async (t) => {
+  const readme = exampleOf(todaysManual('packages/client-python/README.md'), 'python', cluster.addresses)
+  writeFileSync(join(site, 'example.py'), readme)
+  writeFileSync(
+    join(site, 'typed.py'),
+    `from datetime import timedelta
+from tranca import Connector, spec
+from tranca.django import connector, draw, locked
+from tranca.testing import MemoryConnector
+
+@locked("order/{order}", wait_ms=timedelta(seconds=1))
+def view(request: object, order: int) -> str:
+    return draw(connector(), "invoice", spec=spec(width=6)).text
+
+tranca: Connector = MemoryConnector()
+tranca.seat(4000, user="maria").acquire(timedelta(minutes=1))
+tranca.lock_lease("order", application="shop", user="maria").take_over(timedelta(minutes=1))
+`,
+  )
+  writeFileSync(join(site, 'wrong.py'), 'import typed\ntyped.tranca.seat(4000, user="maria").acquire("1")\n')
+  const mypy = `'${process.env.TRANCA_MYPY}/mypy' --python-executable '${programs}/python'`
+  t.match(await run(`${mypy} --check-untyped-defs example.py && ${mypy} --strict typed.py`), /^Success/)
+  t.match(await run(`${mypy} --strict wrong.py || true`), /^wrong\.py:2: .*\[arg-type\]\nFound 1 error/)
 })
