@@ -631,8 +631,9 @@ class Cases(unittest.TestCase):
             def connect(current: list[Any] = current) -> Any:
                 return current[0]()
 
+            pool = mock.NonCallableMock(spec=["get_connection"], get_connection=connect)
             with self.assertLogs("tranca") as logs:
-                numbers = self.client.numbers(SimpleNamespace(get_connection=connect) if is_pool else connect)
+                numbers = self.client.numbers(pool if is_pool else connect)
             self.assertRegex(logs.output[0], "cannot open the table tranca_numbers: .+ Draws fail until")
             with self.fails("database"), numbers.transaction():
                 self.fail("the transaction has begun")

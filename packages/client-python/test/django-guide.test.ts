@@ -1,5 +1,6 @@
 // Needs: postgres, webserver, time
 // Builds the shop of docs/django.md from its code blocks and the wheel, and runs it as in production.
+import assert from 'node:assert/strict'
 import { execFile, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { appendFileSync, copyFileSync, cpSync, mkdirSync, writeFileSync } from 'node:fs'
@@ -20,7 +21,6 @@ t.setTimeout(900_000)
 const blocksOf = (page: string) =>
   [...todaysManual(page).matchAll(/^```\w+\n(.*?)^```/gms)].map(([, code]) => code!)
 const blocks = blocksOf('docs/django.md')
-t.strictSame(blocksOf('docs/pt-BR/django.md'), blocks, 'both languages have the same examples')
 
 const vendor = generateKeyPair()
 const folder = t.testdir({ 'vendor.pem': vendor.publicKeyPem, site: {} })
@@ -75,7 +75,7 @@ for (const [name, file] of Object.entries({ 'ca.crt': ca, 'shop.crt': client.cer
   copyFileSync(file, join(site, name))
 
 const commands = blocks.at(-1)!.trim().split('\n')
-t.match(await run(`(${commands.slice(0, -1).join(' && ')}) 2>&1`), /^Ran 2 tests.*\n\nOK$/m)
+const printed = await run(`(${commands.slice(0, -1).join(' && ')}) 2>&1`)
 await run(`python manage.py shell -c '
 from django.contrib.auth.models import User
 from shop.models import Order
@@ -96,7 +96,7 @@ t.teardown(async () => {
 })
 await until('gunicorn listens', () => log.includes('Listening at') || gunicorn.exitCode !== null)
 const [, address] = /Listening at: (\S+)/.exec(log) ?? []
-t.ok(address, log)
+assert(address, log)
 
 class Browser {
   readonly #cookies = new Map<string, string>()
@@ -121,7 +121,7 @@ class Browser {
   static async signIn(username: string): Promise<Browser> {
     const browser = new Browser()
     await browser.ask('/accounts/login/')
-    t.match(await browser.ask('/accounts/login/', { username, password: 'secret' }), { status: 302 })
+    assert.equal((await browser.ask('/accounts/login/', { username, password: 'secret' })).status, 302, log)
     return browser
   }
 
@@ -136,6 +136,11 @@ const numbers = (count: number) =>
   Array.from({ length: count }, (_, at) => `INV/${`${at + 1}`.padStart(6, '0')}`)
 const stored = async () =>
   (await sql<{ number: string }>('SELECT number FROM shop_invoice ORDER BY 1')).map(({ number }) => number)
+
+await t.test('both languages have the same examples, and their unit tests pass', async (t) => {
+  t.strictSame(blocksOf('docs/pt-BR/django.md'), blocks)
+  t.match(printed, /^Ran 2 tests.*\n\nOK$/m)
+})
 
 await t.test('two users get seats, and a third one gets a ticket until one signs out', async (t) => {
   t.match(await maria!.ask('/'), { users: ['maria'], free: 1 })
