@@ -150,7 +150,7 @@ await t.test('two users get seats, and a third one gets a ticket until one signs
     status: 403,
     text: /Ticket: \w{4}-\w{4}.*Sign out/s,
   })
-  t.match(await caio!.ask('/accounts/logout/', {}), { status: 200 })
+  t.match(await caio!.ask('/accounts/logout/', {}), { status: 302 })
   t.match(await ana!.ask('/'), { users: ['maria', 'ana'] })
 })
 
