@@ -15,7 +15,7 @@ from typing import Any
 sys.path.insert(0, str(Path(__file__).resolve().parent.parent))
 
 import tranca
-from sqlalchemy import text
+from sqlalchemy import event, text
 from sqlalchemy.exc import InvalidRequestError
 from sqlalchemy.ext.asyncio import AsyncSession, create_async_engine
 from tranca import aio
@@ -182,6 +182,21 @@ class Numbers(unittest.IsolatedAsyncioTestCase):
         await self.post()
         self.assertEqual(await self.settled(), ("01,02", 0))
         self.assertIs(self.tranca.numbers(self.engine), numbers)
+
+    async def test_a_program_starts_while_its_database_is_down(self) -> None:
+        def refuse(*_: object) -> None:
+            raise ConnectionRefusedError("the database is starting up")
+
+        # The application's pool has a connection already, so only the client's own connection is refused.
+        event.listen(self.engine.sync_engine, "do_connect", refuse)
+        with self.assertLogs("tranca"):
+            await asyncio.to_thread(self.tranca.numbers, self.engine)
+        with self.assertRaisesRegex(tranca.TrancaError, "is starting up") as caught:
+            await self.post()
+        self.assertEqual(caught.exception.code, "database")
+        event.remove(self.engine.sync_engine, "do_connect", refuse)
+        await self.post()
+        self.assertEqual(await self.settled(), ("01", 0))
 
     async def test_two_tasks_on_one_session_fail_and_lose_no_number(self) -> None:
         await self.post()

@@ -16,11 +16,12 @@ from ._identity import table_statements
 from ._lock import HeldLock, Lock
 from ._lock_lease import LockLease
 from ._numbers import Numbers, Transaction
-from ._seat import Seat, SeatGrant
+from ._seat import Seat, SeatGrant, SeatInUse
 from ._sequence import Sequence
 from ._settler import DrawnNumber
 from ._task_lock import TaskLock
 from ._tls import tls
+from ._user_lease import LeaseHolder, UserLease
 from .client import Client, connect
 from .cores import count_cores, processor_feature
 from .errors import Closed, Refused, SessionLost, TrancaError, Unreachable
@@ -36,6 +37,7 @@ __all__ = [
     "DrawnNumbers",
     "Grant",
     "HeldLock",
+    "LeaseHolder",
     "Lock",
     "LockLease",
     "Number",
@@ -45,12 +47,14 @@ __all__ = [
     "Refused",
     "Seat",
     "SeatGrant",
+    "SeatInUse",
     "Sequence",
     "SessionLost",
     "TaskLock",
     "TrancaError",
     "Transaction",
     "Unreachable",
+    "UserLease",
     "Watch",
     "connect",
     "count_cores",

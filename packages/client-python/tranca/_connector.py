@@ -3,24 +3,27 @@
 from __future__ import annotations
 
 import itertools
+import math
 import os
 import threading
 from collections.abc import Callable, Iterable
 from contextlib import suppress
 from functools import partial
-from typing import Any
+from typing import Any, overload
 
 from ._databases import Databases
+from ._durations import Duration
 from ._gateway import EmergencyGateway, Endpoint
 from ._lock import HeldLock
 from ._lock_call import INHERITED, LockCall
 from ._lock_lease import LockLease
 from ._numbers import Numbers
-from ._seat import Seat
+from ._seat import Seat, SeatInUse, seats_in_use
 from ._sessions import Sessions
 from ._steps import BLOCKING, Block, Runner, Steps, call
 from ._table import Table
 from ._task_lock import TaskLock
+from ._user_lease import NOT_GIVEN, UserLease
 from .client import Client
 from .errors import SessionLost
 from .owner import WAIT_FOREVER, Owner, full_names
@@ -70,7 +73,7 @@ class BaseConnector(Block):
         *,
         user: str = "",
         mode: str = "exclusive",
-        wait_ms: float = WAIT_FOREVER,
+        wait_ms: Duration = WAIT_FOREVER,
         priority: int = 0,
         company: str | None = None,
         branch: str | None = None,
@@ -113,8 +116,30 @@ class BaseConnector(Block):
         identity = {name: value for name, value in wanted.items() if value is not None}
         return Seat(self._ask_granter, self._runner, {**identity, "user": user, "group": group, "company": company, "host": host}, about)
 
-    def lock_lease(self, names: str | Iterable[str], key: str | None = None) -> LockLease:
+    @call
+    def seats(self, product: int | None = None) -> Steps[list[SeatInUse]]:
+        """Returns the seats that users have now in this namespace, oldest first, each with the time at which it ends."""
+        return (yield from seats_in_use((yield from self._client())._session, product))
+
+    @call
+    def free_units(self, product: int) -> Steps[float]:
+        """Returns how many units of a product further users could take now, or `math.inf` if the product counts no units. Units
+        that rules reserve are not free. Refused `unknownProduct`, or `notLicensed` if the cluster has no key."""
+        session = (yield from self._client())._session
+        return (yield from session.ask("seat.free", {"session": session.number, "product": product})).get("units", math.inf)
+
+    @overload
+    def lock_lease(self, names: str | Iterable[str], key: str | None = None) -> LockLease: ...
+
+    @overload
+    def lock_lease(self, names: str | Iterable[str], *, application: str, user: str) -> UserLease: ...
+
+    def lock_lease(
+        self, names: str | Iterable[str], key: str | None = None, *, application: Any = NOT_GIVEN, user: Any = NOT_GIVEN
+    ) -> LockLease | UserLease:
         """As `Client.lock_lease`."""
+        if application is not NOT_GIVEN or user is not NOT_GIVEN:
+            return UserLease(self.owner, names, key, application, user)
         return LockLease(self.owner("")._live, self._runner, self.namespace, names, key)
 
     def numbers(self, connect: Any) -> Numbers:

@@ -8,6 +8,7 @@ from dataclasses import dataclass
 from itertools import takewhile
 from typing import TYPE_CHECKING, Any, TypeVar
 
+from ._durations import Duration, to_ms
 from ._enclosing import Enclosing, enclosing, must_be_outside
 from ._held import LockGrant
 from ._lock import HeldLock
@@ -33,7 +34,7 @@ class LockCall:
     owner: Owner
     names: list[str]
     mode: str
-    wait_ms: float
+    wait_ms: Duration
     priority: int
     within: HeldLock | None
     guards_rows: bool
@@ -42,13 +43,15 @@ class LockCall:
     is_reentrant: bool = False
     # The owner serves only this call.
     is_single_use: bool = False
+    # The field `lease` of a save. Only the cluster can check it, so such a call borrows no name.
+    lease: dict[str, Any] | None = None
 
     def __post_init__(self) -> None:
         if not all(isinstance(name, str) for name in self.names):
             raise ValueError(f"names: {self.names!r}, expected texts")
         if self.mode not in ("exclusive", "shared"):
             raise ValueError(f"mode: {self.mode!r}, expected exclusive or shared")
-        if not isinstance(self.wait_ms, (int, float)):
+        if not isinstance(to_ms(self.wait_ms), (int, float)):
             raise ValueError(f"wait_ms: {self.wait_ms!r}, expected a number")
         if not (self.within is None or self.within is INHERITED or isinstance(self.within, HeldLock)):
             raise ValueError(f"within: {type(self.within).__name__}, expected the lock that `with ... as lock` binds, or None")
@@ -89,7 +92,7 @@ class LockCall:
         lock._outer = [outer for outer in dict.fromkeys(proven) if outer._is_open]
         fresh = self.names
         for grant in reversed(_grants_of(lock._outer)):
-            if grant.name_set.isdisjoint(fresh) or self._upgrades(grant):
+            if self.lease or grant.name_set.isdisjoint(fresh) or self._upgrades(grant):
                 continue
             lock._use(grant)
             grant._must_be_kept("lock.acquire")
@@ -118,7 +121,7 @@ class LockCall:
         if fresh:
             fields = {"locks": [{"name": name, "mode": self.mode} for name in fresh], "waitMs": self.wait_ms, "priority": self.priority}
             terms = self._nesting(session, lock, around)
-            _, holding, result = yield from self.owner._hold("lock.acquire", {**fields, **terms}, session)
+            _, holding, result = yield from self.owner._hold("lock.acquire", {**fields, **terms, "lease": self.lease}, session)
             release = {"owner": self.owner.name, "names": fresh, "token": result["token"], "mode": self.mode}
             lock._own = LockGrant(session, lock._runner, holding, release, result)
             lock._use(lock._own)

@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING, Any
 
 from . import _contract
 from ._clock import Moment
+from ._durations import with_ms
 from ._msgpack import pack
 from ._steps import Future
 
@@ -55,15 +56,16 @@ class Pending(Future):
 
     @property
     def needs_calls(self) -> bool:
-        """A member without the feature `calls` would ignore fields of this request, and let a second call into its lock."""
+        """A member without the feature `calls` would ignore fields of this request, and let a second call into its lock.
+        It does not know the leases of users either."""
         if self.operation not in ("lock.acquire", "bundle"):
-            return False
+            return self.operation in ("lock.leaseAcquire", "lock.leaseTakeOver", "lock.leaseRelease")
         parts = self.fields.get("parts") or [self.fields]
         return any(part.get(field) is not None for part in parts for field in ("call", "proofs", "hints"))
 
     def write(self, fields: dict[str, Any]) -> None:
         """Before the first sending, so that a request that is sent again has the same bytes."""
-        self.fields = _with_whole_wait(fields)
+        self.fields = _with_whole_wait(with_ms(fields))
         self._body = self._packed()
 
     def _packed(self) -> tuple[int, bytes]:

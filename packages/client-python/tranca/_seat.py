@@ -8,10 +8,12 @@ from collections.abc import Callable
 from dataclasses import dataclass
 from typing import Any
 
+from ._durations import Duration, to_ms
 from ._steps import Runner, Steps, call
 
 DURATION_MIN_MS = 1_000
 DURATION_MAX_MS = 604_800_000
+PAGE_SIZE = 1_000
 
 Fields = dict[str, Any]
 
@@ -35,6 +37,21 @@ class SeatGrant:
         return self.grant == 0
 
 
+@dataclass(frozen=True)
+class SeatInUse:
+    """An item of `Connector.seats`. `since_ms` and `ends_ms` are times of the leader's clock, in milliseconds since 1970."""
+
+    user: str
+    group: str
+    company: str
+    host: str
+    product: int
+    status: str
+    since_ms: int
+    ends_ms: int
+    user_name: str | None
+
+
 class Seat:
     """A handle for a user's license seat, from `Connector.seat`. Handles with the same arguments mean the same seat, in every
     process."""
@@ -46,11 +63,12 @@ class Seat:
         self._about = about
 
     @call
-    def acquire(self, duration_ms: float) -> Steps[SeatGrant]:
+    def acquire(self, duration_ms: Duration) -> Steps[SeatGrant]:
         """Takes the seat, or keeps the one that the user has. The seat then ends `duration_ms` from now: 1 s to 7 days.
 
         The call costs one request, and waits in no queue. The cluster can refuse it for the same reasons as `Owner.license`.
         If the call fails in any other way, or is canceled, the cluster may still have granted the seat."""
+        duration_ms = to_ms(duration_ms)
         if not isinstance(duration_ms, (int, float)) or not DURATION_MIN_MS <= duration_ms <= DURATION_MAX_MS:
             raise ValueError(f"duration_ms: {duration_ms!r}, expected {DURATION_MIN_MS} to {DURATION_MAX_MS}")
         about = {} if self._about is None else {"about": self._about}
@@ -61,3 +79,13 @@ class Seat:
     def release(self) -> Steps[bool]:
         """Ends the seat. Returns False if the user did not have it."""
         return bool((yield from self._ask("seat.release", self._identity))["wasHeld"])
+
+
+def seats_in_use(session: Any, product: int | None) -> Steps[list[SeatInUse]]:
+    seats: list[SeatInUse] = []
+    names, after = ("user", "group", "company", "host", "product", "status", "sinceMs", "endsMs", "userName"), None
+    while True:
+        page = yield from session.ask("seat.list", {"session": session.number, "product": product, "after": after, "limit": PAGE_SIZE})
+        seats += [SeatInUse(*map(seat.get, names)) for seat in page["seats"]]
+        if (after := page.get("next")) is None:
+            return seats

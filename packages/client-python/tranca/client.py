@@ -4,15 +4,17 @@ import math
 import os
 import socket
 from collections.abc import Iterable
-from typing import Any, Optional, Union
+from typing import Any, Optional, Union, overload
 
 from ._databases import Databases
+from ._durations import to_ms
 from ._line import DialOptions, host_and_port
 from ._lock_lease import LockLease
 from ._numbers import Numbers
 from ._session import Session
 from ._steps import BLOCKING, Block, Future, Steps, call
 from ._threads import warn_of_green_threads
+from ._user_lease import NOT_GIVEN, UserLease
 from .owner import Owner
 from .watch import Feed, Watch
 
@@ -57,6 +59,7 @@ class Client(Block):
         called from a thread of its own when the session is lost: end what rests on its locks. `standby`: a connection to
         each other member stays open, so that the next leader is there at once. Default: with `tls`.
         """
+        ttl_ms, lock_delay_ms, patience_ms = map(to_ms, (ttl_ms, lock_delay_ms, patience_ms))
         addresses = addresses.split(",") if isinstance(addresses, str) else addresses
         addresses = [address.strip() for address in addresses if address.strip()]
         if not addresses:
@@ -100,16 +103,27 @@ class Client(Block):
         """A user or thread: locks, numbers and licenses are taken through it."""
         return Owner(self._session, name, self._runner)
 
-    def lock_lease(self, names: Union[str, Iterable[str]], key: Optional[str] = None) -> LockLease:
+    @overload
+    def lock_lease(self, names: Union[str, Iterable[str]], key: Optional[str] = None) -> LockLease: ...
+
+    @overload
+    def lock_lease(self, names: Union[str, Iterable[str]], *, application: str, user: str) -> UserLease: ...
+
+    def lock_lease(
+        self, names: Union[str, Iterable[str]], key: Optional[str] = None, *, application: Any = NOT_GIVEN, user: Any = NOT_GIVEN
+    ) -> Union[LockLease, UserLease]:
         """A lock that is held for a time, also beyond this session. The object alone takes nothing. `key` is any text. Without
-        it, each `acquire` is a new holder."""
+        it, each `acquire` is a new holder. With `application` and `user`, it is an edit lock, which belongs to that user."""
+        if application is not NOT_GIVEN or user is not NOT_GIVEN:
+            return UserLease(self.owner, names, key, application, user)
         return LockLease(self.owner("")._live, self._runner, self.namespace, names, key)
 
     def numbers(self, connect: Any) -> Numbers:
         """Numbers inside the transactions of the application's database. The same argument gives the same object again.
 
         `connect` is the driver's pool, SQLAlchemy's engine, or a function that opens a DB-API connection. The first call creates
-        the table `tranca_numbers` if it is missing, and starts to settle the numbers of processes that died."""
+        the table `tranca_numbers` if it is missing, and starts to settle the numbers of processes that died. If the database is
+        down, the call only warns, and draws raise `database` until it is back."""
         return self._databases.open(connect)
 
     @call

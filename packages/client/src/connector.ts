@@ -14,11 +14,13 @@ import { type SessionLostError, TrancaError } from './errors.ts'
 import { CALL, CONNECTOR, checkConnectOptions, checkOptions, WITH_LOCK } from './known-options.ts'
 import type { Wanted } from './licenses/license.ts'
 import { Seat, type SeatOptions } from './licenses/seat.ts'
+import { freeUnits, type SeatInUse, type SeatsOptions, seatsInUse } from './licenses/seats-in-use.ts'
 import { delayMaxMs } from './limits.ts'
 import { CallOwners } from './locks/call-owners.ts'
 import type { TaskLock, WithLockOptions } from './locks/lock.ts'
 import { LockLease, type LockLeaseOptions } from './locks/lock-lease.ts'
 import { runBlock } from './locks/take-lock.ts'
+import { namesUser, UserLease, type UserLeaseOptions } from './locks/user-lease.ts'
 import type { OperationName, RequestOf, ResultOf } from './operations.ts'
 import { resolveSessionOptions, type SessionOptions, within } from './options.ts'
 import { Owner } from './owner.ts'
@@ -147,6 +149,21 @@ export class Connector extends EventEmitter<ConnectorEvents> {
     return new Seat(this.#caller, this.#emergency, wanted, options)
   }
 
+  /** Returns the seats that users have now in this namespace, oldest first, each with the time at which it ends. */
+  seats(options: SeatsOptions = {}): Promise<readonly SeatInUse[]> {
+    return seatsInUse(this.#caller, options)
+  }
+
+  /**
+   * Returns how many units of a product further users could take now, or `Infinity` if the product counts no units.
+   * Units that rules reserve are not free, and none is while the license key grants nothing.
+   *
+   * @throws RefusedError `unknownProduct`; `notLicensed` if the cluster has no key
+   */
+  freeUnits(product: number, options: CallOptions = {}): Promise<number> {
+    return freeUnits(this.#caller, product, options)
+  }
+
   /**
    * Runs `work` while holding a lock on one name or on several, and always releases the lock afterwards. The lock excludes
    * every other call, also in this process. A call inside `work` gets the same names again only if it passes the lock as
@@ -170,11 +187,18 @@ export class Connector extends EventEmitter<ConnectorEvents> {
     return runBlock(asker, names, work, options)
   }
 
+  /** Creates a handle for an edit lock: a lease that belongs to a user. Creating the handle acquires nothing. */
+  lockLease(names: string | readonly string[], options: UserLeaseOptions): UserLease
   /**
    * Creates a handle for a lock that is held for a fixed time, even after this process has ended. Creating the handle
    * acquires nothing. See {@link Session.lockLease}.
    */
-  lockLease(names: string | readonly string[], options?: LockLeaseOptions): LockLease {
+  lockLease(names: string | readonly string[], options?: LockLeaseOptions): LockLease
+  lockLease(
+    names: string | readonly string[],
+    options?: LockLeaseOptions | UserLeaseOptions,
+  ): LockLease | UserLease {
+    if (namesUser(options)) return new UserLease(this.#caller, names, options)
     return new LockLease({ caller: this.#caller, clock: this.#clock, random: this.#random }, names, options)
   }
 

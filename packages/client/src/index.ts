@@ -74,12 +74,14 @@ export type {
   Wanted,
 } from './licenses/license.ts'
 export type { Seat, SeatGrant, SeatOptions } from './licenses/seat.ts'
+export type { SeatInUse, SeatsOptions } from './licenses/seats-in-use.ts'
 export type { Limits } from './limits.ts'
 export type { Code } from './locks/code.ts'
 export type { BlockOptions, Lock, LockOptions, TaskLock, WithLockOptions } from './locks/lock.ts'
 export type { AcquireLeaseOptions, LockLease, LockLeaseOptions } from './locks/lock-lease.ts'
 export type { NameScope } from './locks/scoped-name.ts'
 export type { AcquireOptions, Permits, Semaphore } from './locks/semaphore.ts'
+export type { LeaseHolder, UserLease, UserLeaseOptions } from './locks/user-lease.ts'
 export type { ChainOptions } from './numbers/chain.ts'
 export type {
   NumberInDoubt,

@@ -61,6 +61,9 @@ import { lockAcquire } from './lock-acquire.ts'
 import { lockDowngrade } from './lock-downgrade.ts'
 import { lockGet } from './lock-get.ts'
 import { lockLease } from './lock-lease.ts'
+import { lockLeaseAcquire } from './lock-lease-acquire.ts'
+import { lockLeaseRelease } from './lock-lease-release.ts'
+import { lockLeaseTakeOver } from './lock-lease-take-over.ts'
 import { lockList } from './lock-list.ts'
 import { lockRelease } from './lock-release.ts'
 import { markShow } from './mark-show.ts'
@@ -83,6 +86,8 @@ import { policySet } from './policy-set.ts'
 import { requestCancel } from './request-cancel.ts'
 import { requestGet } from './request-get.ts'
 import { seatAcquire } from './seat-acquire.ts'
+import { seatFree } from './seat-free.ts'
+import { seatList } from './seat-list.ts'
 import { seatRelease } from './seat-release.ts'
 import { semaphoreAcquire } from './semaphore-acquire.ts'
 import { semaphoreDelete } from './semaphore-delete.ts'
@@ -202,6 +207,9 @@ export const operationList = [
   lockGet,
   lockList,
   codeList,
+  lockLeaseAcquire,
+  lockLeaseTakeOver,
+  lockLeaseRelease,
   semaphoreSet,
   semaphoreDelete,
   semaphoreAcquire,
@@ -254,6 +262,8 @@ export const operationList = [
   licenseRenew,
   seatAcquire,
   seatRelease,
+  seatList,
+  seatFree,
   licenseMetric,
   licenseEmergencyUse,
   licenseLease,
