@@ -80,6 +80,7 @@ await t.test('a column that would change nothing stops nothing', async (t) => {
       '1;100;2026-01-01;A|2;250;2026-01-01;B|2;55;2026-01-02;C|90;65;2026-01-03;D',
     ),
     table('number;a;b', '1;R$ 1.000,50;05/01/2027 10:00|2;7,00;06/01/2027 09:00|90;7,00;07/01/2027 11:00'),
+    table('number;a;b;c;Emissão', '1;2027/01/05;5-jan-27;Jan 5, 2027;46392|2;2027/01/06;6-jan-27;Jan 6, 2027;46393'),
     table('number;UF', '1;SP|2;RJ|3;SP|3;RJ|50;SP|51;RJ'),
     table('Numero;Serie Docto.', '1;1|2;001'),
     table('Numero;Filial;Serie Docto.', '1;01;1|1;02;2'),

@@ -12,7 +12,7 @@ const words = (pattern: string): RegExp => new RegExp(`(?<![a-z])(?:${pattern})s
 /** Titles of the other party of a document, of people, and of dates and amounts. */
 const HARMLESS_TITLE = words(
   'cliente|customer|client|destinatario|dest|tomador|comprador|buyer|recipient|vendedor|seller|salesperson|' +
-    'transportadora?|carrier|usuario|user|data|dt|date|dia|day|hora|time|mes|month|vencimento|' +
+    'transportadora?|carrier|usuario|user|data|dt|date|dia|day|hora|time|mes|month|vencimento|^emissao$|' +
     'valor|vlr?|total|amount|value|price|preco|desconto|discount|base|icms|ipi|iss|pis|cofins|tax|qtde?|quantidade|quantity|peso|weight|volume',
 )
 /** Titles that are harmless in most reports, but may also describe the issuer. The document numbers decide then. */
@@ -23,7 +23,9 @@ const LIKELY_HARMLESS_TITLE = words(
 const UNUSED_TITLE = /inutiliz|rejei|reject|void/
 /** Titles of a date or a number that only an authorized invoice has. */
 const AUTHORIZED_TITLE = /autoriz|authori[sz]|protocol|^nprot$/
-const DATE = /^(?:\d{1,2}[-/.]\d{1,2}[-/.]\d{2,4}|\d{4}-\d\d-\d\d|\d{1,2}:\d\d)(?![\d.,/-])/
+/** Matches a cell that begins with a date or a time, such as `05/01/2027`, `5-jan-27`, `Jan 5, 2027` or `10:20`. */
+const DATE =
+  /^(?:\d{1,4}[-/.]\d{1,2}[-/.]\d{1,4}|\d{1,2}[-/ ](?:de )?\p{L}{3,9}\.?[-/ ](?:de )?\d{2,4}|\p{L}{3,9}\.? \d{1,2}, \d{4}|\d{1,2}:\d\d(?::\d\d)?)(?![\d/-])/u
 const AMOUNT = /^[-(]?(?:R?\$ ?)?-?\d[\d.,]*[.,]\d\d(?:\d\d)?[)%]?$/
 /** A status, a series or a model has at most this many values. */
 const CODES_MAX = 12
