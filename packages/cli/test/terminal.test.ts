@@ -15,6 +15,7 @@ import { languages } from '../src/texts/index.ts'
 import { memoryIo, startTestCluster } from './kit.ts'
 import { writeKeyFile } from './write-key-file.ts'
 
+const ORDER = 'pedido/0101/000123456'
 const LOCK = 'faturamento.fechamento-mensal.0101'
 const SEQUENCE = 'nota-fiscal-serie-001'
 const SEMAPHORE = 'relatorios.contabilidade.pesados'
@@ -46,7 +47,7 @@ const listings: Readonly<Record<string, readonly string[]>> = {
   doctor: ['', '--all'],
   promote: ['--dry-run'],
   'lock list': ['', '--codes', '--queued'],
-  'lock get': [`${LOCK} -n producao`],
+  'lock get': [`${LOCK} -n producao`, `${ORDER} -n producao`],
   'semaphore get': [`${SEMAPHORE} -n producao`],
   'sequence list': ['', '--in-doubt', '--held'],
   'sequence get': [COUNTER],
@@ -155,6 +156,9 @@ async function startWork(): Promise<void> {
   sessions.push(session)
   const owner = session.owner(`${USER}:14872`)
   await owner.lock(LOCK)
+  const leaseOf = (user: string) => session.lockLease(ORDER, { application: 'faturamento', user })
+  await leaseOf('joao.batista.figueiredo').acquire(3_600_000)
+  await leaseOf(USER).takeOver(3_600_000, { reason: 'saiu para o almoço' })
   await owner.reserveCode('SA1010101000123')
   await owner.semaphore(SEMAPHORE, { total: 4 }).acquire()
   const license = (user: string) =>
@@ -239,6 +243,13 @@ await t.test('an error is folded only if standard error is a terminal, and JSON 
     t.strictSame(await tranca(`${line} -o json`), await tranca(`${line} -o json`, []))
 })
 
+await t.test('an edit lock shows its user and its end, and the history shows its take-over', async (t) => {
+  const piped = async (line: string) => (await tranca(line, [])).out
+  t.match(await piped('lock list -n producao'), new RegExp(`'${USER}' of faturamento \\(since .*, until .*\\)`))
+  t.match(await piped(`lock get ${ORDER} -n producao`), /SINCE +UNTIL/)
+  t.match(await piped('history'), `"${USER}" took over '${ORDER}' from "joao.batista.figueiredo": saiu para o almoço`)
+})
+
 await t.test('a list covers all namespaces only for a person who has chosen none', async (t) => {
   for (const list of [
     'lock list',
@@ -257,7 +268,7 @@ await t.test('a list covers all namespaces only for a person who has chosen none
   await prepare('lock acquire month-end -n production')
   const { out, err } = await tranca('lock list --limit 1')
   t.notMatch(out, 'month-end')
-  t.match(err, /\b1\b.*\b2\b/)
+  t.match(err, /\b1\b.*\b3\b/)
 })
 
 await t.test('the checks of a data directory fit 80 columns in both languages', async (t) => {

@@ -2,6 +2,7 @@
 
 export { countBetween, prefixOf } from '@tranca/protocol/internal'
 export type { DetachedSession, NodeHealth } from './admin/admin.ts'
+export { lockLeaseOver } from './admin/admin-lease.ts'
 export {
   COMMAND_CLIENT,
   DEFAULT_NAMESPACE,

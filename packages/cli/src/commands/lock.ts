@@ -80,8 +80,18 @@ export function addLock(kit: Kit, program: Command): void {
       const name = names[0]!
       const found = await context.ask({ op: 'lock.get', namespace, name })
       out.data(found, () => {
+        const untilMs = found.holders[0]?.untilMs
         out.table(
-          ['holders', 'client', 'session', 'mode', 'token', 'count', 'since'],
+          [
+            'holders',
+            'client',
+            'session',
+            'mode',
+            'token',
+            'count',
+            'since',
+            ...(untilMs ? ['until' as const] : []),
+          ],
           found.holders.map((holder) => [
             holder.owner,
             holder.client,
@@ -90,6 +100,7 @@ export function addLock(kit: Kit, program: Command): void {
             holder.token,
             holder.count,
             formatMoment(holder.sinceMs),
+            ...(holder.untilMs ? [formatMoment(holder.untilMs)] : []),
           ]),
         )
         queueTable(context, found.queue)

@@ -54,7 +54,11 @@ export function addSession(kit: Kit, program: Command): void {
             each.permits,
             each.reservations,
             each.waiting,
-            each.holdsSeats ? out.word('holdsSeats') : each.address,
+            each.holdsSeats
+              ? out.word('holdsSeats')
+              : each.holdsLeases
+                ? out.word('holdsLeases')
+                : each.address,
             each.software,
             formatMoment(each.openedMs),
           ]),

@@ -734,6 +734,7 @@ export const en = {
   'word.diskHangs': 'its disk hangs',
   'word.lags': 'lags behind',
   'word.member': 'member',
+  'word.holdsLeases': 'holds edit locks',
   'word.holdsSeats': 'holds seats',
   'word.spare': 'spare',
   'word.struck': 'struck',

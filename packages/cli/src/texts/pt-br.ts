@@ -748,6 +748,7 @@ export const ptBr: Readonly<Record<TextKey, string>> = {
   'word.diskHangs': 'o disco travou',
   'word.lags': 'está atrasado',
   'word.member': 'membro',
+  'word.holdsLeases': 'mantém travas de edição',
   'word.holdsSeats': 'mantém assentos',
   'word.spare': 'reserva',
   'word.struck': 'baixado',

@@ -33,6 +33,9 @@ const TRIES_MAX = 3
 
 type Step = 'lock.acquire' | 'lock.lease' | 'session.renew' | 'session.close'
 
+/** What sends a lease's requests. They belong to the lease's own session, so any connection can carry them. */
+type Carrier = Pick<Caller, 'namespace' | 'call'>
+
 interface LeaseSession {
   readonly session: number
   readonly key: Uint8Array
@@ -64,7 +67,7 @@ export interface AcquireLeaseOptions extends CallOptions {
  */
 export class LockLease {
   readonly names: readonly string[]
-  readonly #caller: Caller
+  readonly #caller: Carrier
   readonly #clock: Clock
   readonly #random: Random
   readonly #isKeyGiven: boolean
@@ -75,7 +78,7 @@ export class LockLease {
 
   /** @throws InvalidRequestError if the options or the key are invalid */
   constructor(
-    { caller, clock, random }: { readonly caller: Caller; readonly clock: Clock; readonly random: Random },
+    { caller, clock, random }: { readonly caller: Carrier; readonly clock: Clock; readonly random: Random },
     names: string | readonly string[],
     options: LockLeaseOptions = {},
   ) {

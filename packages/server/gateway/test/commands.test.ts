@@ -1,6 +1,7 @@
 // Needs: time
 import { createHash, randomUUID } from 'node:crypto'
-import t from 'tap'
+import { connect } from '@tranca/client'
+import t, { type Test } from 'tap'
 import { type GatewayAnswer, startPlace, type TestGateway } from './kit.ts'
 
 t.setTimeout(800_000)
@@ -39,6 +40,62 @@ class Erp {
   }
 }
 
+async function tryUserLease(t: Test, place: TestGateway, erp: Erp): Promise<void> {
+  const names = ['order/42']
+  const ask = (verb: string, user: string, more = {}) =>
+    new Erp(place).ask('POST', `/v1/user-leases/${verb}`, {
+      namespace: 'erp',
+      names,
+      application: 'shop',
+      user,
+      ...more,
+    })
+  const time = { durationMs: 600_000 }
+  const { token, sinceMs, untilMs } = (await ask('acquire', 'maria', time)).body
+  const save = () =>
+    erp.ask('POST', '/v1/locks', { names, lease: { application: 'shop', user: 'maria', token } })
+  const detail = /'maria' of shop \(since .*, until .*\)/
+  t.match(await ask('acquire', 'bia', time), {
+    status: 423,
+    body: { type: 'held', user: 'maria', sinceMs, untilMs, detail },
+  })
+  t.match((await erp.ask('GET', '/v1/locks/order%2F42')).body.holders, [{ owner: 'maria', sinceMs, untilMs }])
+  const first = await save()
+  t.match(
+    [await save(), await ask('take-over', 'bia', time)],
+    Array(2).fill({ body: { type: 'held', isSaving: true } }),
+  )
+  t.equal((await erp.ask('POST', '/v1/locks/release', { names, token: first.body.token })).status, 200)
+  t.ok((await ask('take-over', 'bia', time)).body.token > first.body.token)
+  t.match((await save()).body, { type: 'notHolder', user: 'bia', detail: /lost or taken over/ })
+  t.strictSame(
+    [(await ask('release', 'maria')).body, (await ask('release', 'bia')).body],
+    [{ wasHeld: false }, { wasHeld: true }],
+  )
+}
+
+async function tryKeyedLease(t: Test, place: TestGateway, erp: Erp): Promise<void> {
+  const lease = { names: ['nightly', 'backup'], key: 'run-17' }
+  const timed = { ...lease, durationMs: 3_600_000 }
+  const ask = async (verb: string, body: object) =>
+    (await new Erp(place).ask('POST', `/v1/leases/${verb}`, { namespace: 'erp', ...body })).body
+  const { token } = await ask('acquire', timed)
+  t.strictSame((await erp.ask('POST', '/v1/leases/renew', timed)).body, { token })
+  t.match(await ask('acquire', { ...timed, key: 'run-18' }), { type: 'held', status: 423 })
+  await using library = await connect({ addresses: [place.address], namespace: 'erp' })
+  const same = library.lockLease(['backup', 'nightly'], { key: 'run-17' })
+  await same.renew(3_600_000)
+  t.equal(same.token, token)
+  t.strictSame(
+    [await ask('release', lease), await ask('release', lease)],
+    [{ wasHeld: true }, { wasHeld: false }],
+  )
+  t.match(await ask('renew', timed), { type: 'notHolder' })
+  const mistakes = { key: '', names: 'a', durationMs: null, namespace: null, user: 'maria' }
+  for (const [field, value] of Object.entries(mistakes))
+    t.match(await ask('acquire', { ...timed, [field]: value }), { status: 400, field }, field)
+}
+
 await t.test(
   'a session has more than 20 record codes, unless it was opened with a smaller limit',
   async (t) => {
@@ -55,6 +112,8 @@ await t.test('locks, codes, permits and numbers over HTTP, each with its token',
   const place = await startPlace(t)
   const erp = await new Erp(place).open()
   const owner = (name: string) => ({ 'tranca-owner': name })
+  await t.test("a user's lease", (t) => tryUserLease(t, place, erp))
+  await t.test('a lease with a key', (t) => tryKeyedLease(t, place, erp))
   const lock = await erp.ask('POST', '/v1/locks', { names: ['SA1'], company: '01' }, owner('maria'))
   t.match(lock, { status: 200, body: { token: Number, counts: [1] } })
   t.equal(lock.headers.get('tranca-token'), String(lock.body.token))

@@ -4,6 +4,7 @@ import { toJson } from '../routes/fields.ts'
 import { operationRoutes } from '../routes/reads.ts'
 import type { HttpFields, JsonSchema } from '../routes/reads-of.ts'
 import { writeReservation } from '../routes/reservation.ts'
+import { ofUsers } from '../routes/run-command.ts'
 import { fieldSchema, listedFields, objectOf } from './json-schema.ts'
 import { ownPaths } from './own-paths.ts'
 
@@ -162,7 +163,7 @@ function commandOf({ path, op, reads }: Route, operationId: string): Json {
   const hasOwner = others.some(({ name }) => name === 'owner')
   const beside = {
     ...(hasOwner && { leaseMs }),
-    ...((hasOwner || tagOf(op) === 'seat') && { namespace }),
+    ...((hasOwner || ofUsers.has(op)) && { namespace }),
     ...(op === 'license.checkout' && { stateless }),
   }
   const { owner: _owner, ...asJson } = toJson(example) as Record<string, unknown>

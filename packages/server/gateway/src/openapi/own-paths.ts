@@ -1,7 +1,8 @@
 import { operations } from '@tranca/protocol'
 import { limits } from '../limits.ts'
 import { holdingFields } from '../routes/holding.ts'
-import { place } from '../routes/reads-of.ts'
+import { leaseVerbs } from '../routes/keyed-leases.ts'
+import { names, place } from '../routes/reads-of.ts'
 import { schemaOf } from './json-schema.ts'
 
 // This file has the OpenAPI descriptions of the routes that do not map directly to an operation of the protocol, such
@@ -82,6 +83,38 @@ const loss = object(
   ['index', 'reason'],
 )
 
+const leaseSummaries = {
+  acquire: 'Locks names for a time, or starts the time of the same key anew',
+  renew: 'Sets the end of a lease anew, if the key still has it',
+  release: 'Ends the lease of a key',
+}
+
+function leasePath(verb: (typeof leaseVerbs)[number]): OwnPath {
+  const isTimed = verb !== 'release'
+  const fields = {
+    names,
+    key: text('Any text. The same names and key are the same holder, for callers with the same client name.'),
+    ...(isTimed && { durationMs: whole('The lease ends after this time from now: 2 s to 24 h.') }),
+  }
+  const example = {
+    namespace: 'erp',
+    names: ['nightly'],
+    key: 'run-17',
+    ...(isTimed && { durationMs: 7_200_000 }),
+  }
+  const schema = object({ ...fields, namespace: text('Required without a session.') }, Object.keys(fields))
+  return {
+    method: 'POST',
+    path: `/v1/leases/${verb}`,
+    operationId: `leases.${verb}`,
+    tags: ['lock'],
+    summary: leaseSummaries[verb],
+    parameters: [session],
+    requestBody: { required: true, ...json(schema, example) },
+    ...answers(json(object(isTimed ? { token: whole('Fencing token.') } : { wasHeld: { type: 'boolean' } }))),
+  }
+}
+
 export const ownPaths: readonly OwnPath[] = [
   {
     method: 'POST',
@@ -151,6 +184,7 @@ export const ownPaths: readonly OwnPath[] = [
     },
     ...answers(json(object({ released: { type: 'integer' }, young: { type: 'integer' } }))),
   },
+  ...leaseVerbs.map(leasePath),
   {
     method: 'POST',
     path: '/v1/holdings/check',

@@ -39,7 +39,7 @@ export interface CommandRoute {
   readonly reads?: HttpFields
 }
 
-function namesOf(given: Values): string[] {
+export function namesOf(given: Values): string[] {
   if (!Array.isArray(given.names)) throw badField('names', given.names, expect('arrayOfNames'))
   return given.names.map((name, at) => {
     if (typeof name !== 'string') throw badField(`names[${at}]`, name, expect('text'))
@@ -131,6 +131,9 @@ export const commandRoutes: readonly CommandRoute[] = [
       return fields
     },
   },
+  { method: 'POST', path: '/v1/user-leases/acquire', op: 'lock.leaseAcquire' },
+  { method: 'POST', path: '/v1/user-leases/take-over', op: 'lock.leaseTakeOver' },
+  { method: 'POST', path: '/v1/user-leases/release', op: 'lock.leaseRelease' },
   { method: 'PUT', path: '/v1/codes/{code}', op: 'code.reserve' },
   { method: 'DELETE', path: '/v1/codes/{code}', op: 'code.release' },
   { method: 'DELETE', path: '/v1/codes', op: 'code.releaseAll' },

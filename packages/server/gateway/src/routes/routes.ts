@@ -10,6 +10,7 @@ import { checkHoldings } from './check-holdings.ts'
 import { commandRoutes, namedCommands } from './commands.ts'
 import { sendEvents } from './events.ts'
 import { fromJson, fromText, toJson } from './fields.ts'
+import { leaseVerbs, runKeyedLease } from './keyed-leases.ts'
 import { type OperationRoute, operationRoutes } from './reads.ts'
 import { writeReservation } from './reservation.ts'
 import type { Parameters, Router } from './router.ts'
@@ -40,6 +41,12 @@ export function addRoutes(router: Router, { callers, signIns, emergency }: Parts
     })
   }
   addSessionRoutes(router, callers, emergency)
+  for (const verb of leaseVerbs) {
+    router.add('POST', `/v1/leases/${verb}`, 'namespace', async (exchange) => {
+      const caller = await callers.of(exchange)
+      await counted(caller, () => runKeyedLease(exchange, caller, verb, emergency))
+    })
+  }
   router.add('POST', '/v1/holdings/check', 'namespace', async (exchange) => {
     const caller = await callers.of(exchange)
     await counted(caller, () => checkHoldings(exchange, caller, emergency))

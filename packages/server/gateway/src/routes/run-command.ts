@@ -270,19 +270,27 @@ function withReservation({ name, scope }: Values, result: Values): Values {
 /** Matches the commands on names that each namespace has for itself. License units belong to the whole cluster. */
 const USES_NAMES = /^(?:lock|code|semaphore|sequence)\.|^bundle$/
 
-const holdsNothing: ReadonlySet<OperationName> = new Set(['license.metric', 'seat.acquire', 'seat.release'])
+/** The commands on seats and on users' leases. What they take belongs to a user, and not to the session. */
+export const ofUsers: ReadonlySet<OperationName> = new Set([
+  'seat.acquire',
+  'seat.release',
+  'lock.leaseAcquire',
+  'lock.leaseTakeOver',
+  'lock.leaseRelease',
+])
 
 /**
  * Opens a session for a single command that a script sent without a session. The command's `leaseMs` says how long the
- * session, and so any lock or license that it takes, lasts. An administrator's command, `license.metric`,
- * `seat.acquire` and `seat.release` may omit `leaseMs`, because they leave nothing held by the session.
+ * session, and so any lock or license that it takes, lasts. An administrator's command, `license.metric`, and
+ * the commands in `ofUsers` may omit `leaseMs`, because they leave nothing held by the session.
  */
 async function oneShot(
   exchange: Exchange,
   caller: Caller,
   asked: { request: Uint8Array; leaseMs: number; namespace: unknown; op: OperationName },
 ): Promise<SessionRef> {
-  const takesNothing = operations[asked.op].role === 'admin' || holdsNothing.has(asked.op)
+  const takesNothing =
+    operations[asked.op].role === 'admin' || asked.op === 'license.metric' || ofUsers.has(asked.op)
   if (asked.leaseMs === 0 && !takesNothing) {
     throw badField('Tranca-Session', undefined, expect('sessionOrLease'))
   }

@@ -50,12 +50,11 @@ export function LocksPage({ query }: PageProps) {
       sorted: true,
       filter: 'text',
       look: 'half',
-      cell: ({ holders, holderCount }) => (
-        <Two
-          first={holders[0]?.owner ?? ''}
-          second={holderCount > 1 ? words.others(holderCount - 1) : (holders[0]?.client ?? '')}
-        />
-      ),
+      cell: ({ holders: [first], holderCount }) => {
+        // The only other holder of a user's lease is that user's save.
+        const others = first?.untilMs === undefined ? words.others(holderCount - 1) : words.saving
+        return <Two first={first?.owner ?? ''} second={holderCount > 1 ? others : (first?.client ?? '')} />
+      },
     },
     {
       name: 'namespace',
@@ -75,7 +74,11 @@ export function LocksPage({ query }: PageProps) {
           <span title={format.exact(first.sinceMs)}>
             <Two
               first={format.moment(first.sinceMs, nowMs())}
-              second={format.duration(nowMs() - first.sinceMs)}
+              second={
+                first.untilMs === undefined
+                  ? format.duration(nowMs() - first.sinceMs)
+                  : words.until(format.moment(first.untilMs, nowMs()))
+              }
             />
           </span>
         ),

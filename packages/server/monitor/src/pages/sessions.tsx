@@ -52,8 +52,13 @@ export function SessionsPage({ query }: PageProps) {
       sorted: true,
       filter: 'text',
       look: 'half',
-      cell: ({ address, holdsSeats, software = '' }) => (
-        <Two first={address ?? (holdsSeats ? words.holdsSeats : words.notConnected)} second={software} />
+      cell: ({ address, holdsSeats, holdsLeases, software = '' }) => (
+        <Two
+          first={
+            address ?? (holdsSeats ? words.holdsSeats : holdsLeases ? words.holdsLeases : words.notConnected)
+          }
+          second={software}
+        />
       ),
     },
     {
@@ -80,7 +85,8 @@ export function SessionsPage({ query }: PageProps) {
       title: '',
       look: 'line',
       cell: (row) =>
-        !row.holdsSeats && (
+        !row.holdsSeats &&
+        !row.holdsLeases && (
           <div class="row-actions">
             <button
               class="button small"

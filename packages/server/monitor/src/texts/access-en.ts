@@ -7,6 +7,7 @@ export const accessEn: typeof accessPtBr = {
     numbered: (session) => `session ${session}`,
     address: 'Address',
     notConnected: 'not connected now',
+    holdsLeases: 'edit locks, kept by the cluster',
     holdsSeats: 'seats, kept by the cluster',
     software: 'Library',
     namespace: 'Namespace',

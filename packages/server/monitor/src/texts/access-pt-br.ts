@@ -9,6 +9,7 @@ export const accessPtBr = {
     numbered: (session: number) => `sessão ${session}`,
     address: 'Endereço',
     notConnected: 'sem conexão agora',
+    holdsLeases: 'travas de edição, mantidas pelo cluster',
     holdsSeats: 'assentos, mantidos pelo cluster',
     software: 'Biblioteca',
     namespace: 'Namespace',

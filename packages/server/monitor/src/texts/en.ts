@@ -601,6 +601,8 @@ export const en: Texts = {
     others: (count) => `and ${count} more`,
     namespace: 'Namespace',
     since: 'Since',
+    until: (moment) => `until ${moment}`,
+    saving: 'saving now',
     token: 'Token',
     queued: 'Waiting',
     waiters: 'Who waits',

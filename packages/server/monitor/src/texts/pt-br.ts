@@ -625,6 +625,8 @@ export const ptBr = {
     others: (count: number) => `e mais ${count}`,
     namespace: 'Namespace',
     since: 'Desde',
+    until: (moment: string) => `até ${moment}`,
+    saving: 'salvando agora',
     token: 'Token',
     queued: 'Esperando',
     waiters: 'Quem espera',

@@ -13,6 +13,7 @@ export const causesEn = {
   'word.network': 'network',
   'word.all': 'all',
   'say.holder': "'{owner}' of {client} (session {session}, since {since}, token {token})",
+  'say.leaseHolder': "'{owner}' of {client} (since {since}, until {until})",
   'say.otherUsers': 'other users',
   'say.ruleHidden': 'an administrator can name the rule',
   'say.nobody': 'nobody',
@@ -58,7 +59,8 @@ export const causesEn = {
   'cause.deadlock': 'Deadlock: each of these waits for the next one: {cycle}. Release something first.',
   'cause.lockDelay':
     "The session that held '{name}' was lost. The lock can be taken again in {remaining}; wait for it with --wait.",
-  'cause.notHolder': "'{name}' is not yours: held by {holders}. Nothing was released.",
+  'cause.notHolder': "'{name}' is not yours: held by {holders}. Nothing was changed.",
+  'cause.notHolder.lease': "'{name}' was lost or taken over in the meantime. It is now held by {holders}.",
   'cause.jumpTooFar':
     "'{name}' is at {last}. A client may skip {max} numbers at once; {value} would skip {count}. If the value is right, an administrator sets it: tranca sequence set {name:arg} {value:arg}{scope:options}",
   'cause.noJump':

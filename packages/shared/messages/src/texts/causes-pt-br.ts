@@ -14,6 +14,7 @@ export const causesPtBr: Readonly<Record<keyof typeof causesEn, string>> = {
   'word.network': 'rede',
   'word.all': 'todos',
   'say.holder': "'{owner}' de {client} (sessão {session}, desde {since}, token {token})",
+  'say.leaseHolder': "'{owner}' de {client} (desde {since}, até {until})",
   'say.otherUsers': 'outros usuários',
   'say.ruleHidden': 'um administrador pode informar a regra',
   'say.nobody': 'ninguém',
@@ -59,7 +60,9 @@ export const causesPtBr: Readonly<Record<keyof typeof causesEn, string>> = {
   'cause.deadlock': 'Impasse (deadlock): cada um espera pelo próximo: {cycle}. Libere algo antes.',
   'cause.lockDelay':
     "A sessão que tinha '{name}' se perdeu. A trava pode ser obtida de novo em {remaining}; espere com --wait.",
-  'cause.notHolder': "'{name}' não é sua: está com {holders}. Nada foi liberado.",
+  'cause.notHolder': "'{name}' não é sua: está com {holders}. Nada foi alterado.",
+  'cause.notHolder.lease':
+    "'{name}' foi perdida ou assumida por outro nesse meio-tempo. Agora está com {holders}.",
   'cause.jumpTooFar':
     "'{name}' está em {last}. Um cliente pode pular {max} números de uma vez; {value} pularia {count}. Se o valor estiver certo, um administrador o define: tranca sequence set {name:arg} {value:arg}{scope:options}",
   'cause.noJump':

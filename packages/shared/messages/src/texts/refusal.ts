@@ -20,6 +20,7 @@ interface HolderLike {
   readonly owner?: unknown
   readonly token?: unknown
   readonly sinceMs?: unknown
+  readonly untilMs?: unknown
 }
 
 const HOLDERS_SHOWN = 3
@@ -74,6 +75,7 @@ export function variantOf(code: string, detail: Readonly<Record<string, unknown>
     return `${code}.${detail.succession}`
   if (code === 'busy' && (detail.field === 'sessions' || detail.field === 'leases'))
     return `${code}.${detail.field}`
+  if (code === 'notHolder' && 'untilMs' in detail) return 'notHolder.lease'
   if (code === 'transferFailed' && detail.to === 0) return 'transferFailed.noSuccessor'
   if (code === 'keyExpired' && 'day' in detail) return 'keyExpired.day'
   if ((code === 'denied' || code === 'unauthenticated') && REVOKED.includes(detail.why))
@@ -148,11 +150,12 @@ function holdersOf(detail: Readonly<Record<string, unknown>>): readonly HolderLi
 export function holdersText(holders: readonly HolderLike[], texts: Wording, total?: number): string {
   if (holders.length === 0) return texts.get('say.nobody')
   const shown = holders.slice(0, HOLDERS_SHOWN).map((holder) =>
-    texts.get('say.holder', {
+    texts.get(holder.untilMs === undefined ? 'say.holder' : 'say.leaseHolder', {
       owner: printable(String(holder.owner ?? '?')),
       client: printable(String(holder.client ?? '?')),
       session: String(holder.session ?? '?'),
       since: typeof holder.sinceMs === 'number' ? formatMoment(holder.sinceMs) : '?',
+      until: typeof holder.untilMs === 'number' ? formatMoment(holder.untilMs) : '?',
       token: String(holder.token ?? '?'),
     }),
   )
