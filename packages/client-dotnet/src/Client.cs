@@ -129,7 +129,7 @@ namespace Tranca
         /// <summary>A lock that is held for a time, also beyond this session. The object alone takes nothing.</summary>
         public LockLease LockLease(params string[] names)
         {
-            return new LockLease(caller, @namespace, names, null);
+            return new LockLease(caller, Owner, @namespace, names, null);
         }
 
         /// <summary>

@@ -114,7 +114,7 @@ namespace Tranca
         /// <summary>As that of <see cref="Client"/>.</summary>
         public LockLease LockLease(params string[] names)
         {
-            return new LockLease(sessions, @namespace, names, null);
+            return new LockLease(sessions, Owner, @namespace, names, null);
         }
 
         /// <summary>As that of <see cref="Client"/>. It needs no cluster to open, and settles numbers until the connector is closed.</summary>

@@ -27,6 +27,7 @@ namespace Tranca
         private const int TriesMax = 3;
 
         private readonly ICaller caller;
+        private readonly Func<string, Owner> ownerOf;
         private readonly string @namespace;
         private readonly bool isKeyGiven;
         /// <summary>1 once an acquisition has used the first key.</summary>
@@ -44,11 +45,12 @@ namespace Tranca
         /// <summary>The fencing token of the last acquisition or renewal by this object; 0 before.</summary>
         public long Token { get; private set; }
 
-        internal LockLease(ICaller caller, string @namespace, IEnumerable<string> names, string key)
+        internal LockLease(ICaller caller, Func<string, Owner> ownerOf, string @namespace, IEnumerable<string> names, string key)
         {
             Names = names.Distinct().ToArray();
             if (Names.Count == 0) throw new ArgumentException("names: none is given, expected at least one");
             this.caller = caller;
+            this.ownerOf = ownerOf;
             this.@namespace = @namespace;
             isKeyGiven = key != null;
             Key = key ?? Guid.NewGuid().ToString();
@@ -58,7 +60,16 @@ namespace Tranca
         public LockLease WithKey(string key)
         {
             if (string.IsNullOrEmpty(key)) throw new ArgumentException("key: it is null or empty, expected a text");
-            return new LockLease(caller, @namespace, Names, key);
+            return new LockLease(caller, ownerOf, @namespace, Names, key);
+        }
+
+        /// <summary>Returns the edit lock of these names: a lease that belongs to a user, on every server of an application.</summary>
+        /// <param name="application">The same text on all servers of the application, in at most 200 bytes.</param>
+        /// <param name="user">The text that other users see, in at most 200 bytes.</param>
+        public UserLease ForUser(string application, string user)
+        {
+            if (isKeyGiven) throw new ArgumentException("key: it is given, expected none in the lease of a user");
+            return new UserLease(caller, ownerOf, Names, application, user);
         }
 
         /// <summary>
@@ -156,11 +167,16 @@ namespace Tranca
 
         private object TermsOf(TimeSpan duration)
         {
+            return new { names = Names, durationMs = MsOf(duration) };
+        }
+
+        internal static long MsOf(TimeSpan duration)
+        {
             if (duration <= TimeSpan.Zero || duration > TimeSpan.FromHours(24))
             {
                 throw new ArgumentException("duration: " + duration + ", expected 1 ms to 24 h");
             }
-            return new { names = Names, durationMs = Owner.Ms(duration) };
+            return Owner.Ms(duration);
         }
 
         /// <summary>Finds the session of the lease, or opens it.</summary>

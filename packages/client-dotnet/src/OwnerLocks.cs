@@ -18,6 +18,9 @@ namespace Tranca
         /// <summary>True if the owner serves only one call, and so has no handles that could be a hint.</summary>
         internal bool IsSingleUse { get; set; }
 
+        /// <summary>The field <c>lease</c> of the owner's lock request, if the owner serves one save of a user's lease.</summary>
+        internal object Lease { get; set; }
+
         /// <summary>Runs the work while holding a lock, and always releases the lock afterwards.</summary>
         internal async Task<T> RunBlockAsync<T>(LockOptions options, string[] names, Func<Held, Task<T>> work, CancellationToken cancellation)
         {
@@ -56,6 +59,7 @@ namespace Tranca
                 if (names.Length == 0) return Held.Nothing(this).With(loan);
                 var fields = Json.From(new { locks = loan.Fresh.Select(name => new { name, mode = options.Mode }), waitMs = Ms(options.Wait) });
                 if (!options.Reentrant) fields["call"] = call;
+                if (Lease != null) fields["lease"] = Json.From(Lease);
                 // With this field, even if it is empty, the cluster takes the owner's handles as hints.
                 if (!IsSingleUse && options.Within != LockScope.None) fields["hints"] = new JArray();
                 var live = sessions == null ? this : await InSessionAsync(Task.FromResult, cancellation).ConfigureAwait(false);

@@ -25,6 +25,8 @@ namespace Tranca
 
         internal bool IsForEvents => Path.StartsWith("/v1/events", StringComparison.Ordinal);
 
+        internal bool IsOfUserLease => Path.StartsWith("/v1/user-leases/", StringComparison.Ordinal);
+
         internal bool IsConfirmation =>
             Path.StartsWith("/v1/reservations/", StringComparison.Ordinal) && Path.EndsWith("/confirm", StringComparison.Ordinal);
 
@@ -49,10 +51,10 @@ namespace Tranca
         /// </summary>
         internal bool IsTooNewFor(RefusedException refusal)
         {
-            if (Path == "/v1/ops/seat.acquire" || Path == "/v1/ops/seat.release") return refusal.Code == "notFound";
+            if (Path == "/v1/ops/seat.acquire" || Path == "/v1/ops/seat.release" || IsOfUserLease) return refusal.Code == "notFound";
             var field = (string)refusal.Problem["field"];
             var isNew = Path == "/v1/ops/lock.acquire"
-                ? field == "call" || field == "proofs" || field == "hints"
+                ? field == "call" || field == "proofs" || field == "hints" || field == "lease"
                 : field == "reuse" && Path.StartsWith("/v1/sequences/", StringComparison.Ordinal);
             return isNew && (string)refusal.Problem["expectation"]?["code"] == "field";
         }

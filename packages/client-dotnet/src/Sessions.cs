@@ -118,7 +118,8 @@ namespace Tranca
             // `mayLeave` is true if the call may stop waiting for its answer, and fail, once the cluster is known to be down. A
             // `lock.lease` must keep waiting: the cluster may have granted it, and the lock would stay held for hours without the
             // caller's knowledge.
-            var mayLeave = request.Method == HttpMethod.Get || (request.IsDetached && request.Path != "/v1/ops/lock.lease");
+            var mayLeave = request.Method == HttpMethod.Get || request.IsOfUserLease
+                || (request.IsDetached && request.Path != "/v1/ops/lock.lease");
             var answer = mayLeave ? client.Caller.SendUnlessDownAsync(request, cancellation) : client.Caller.SendAsync(request, cancellation);
             return await answer.ConfigureAwait(false);
         }

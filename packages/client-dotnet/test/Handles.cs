@@ -38,6 +38,20 @@ internal static class Handles
             + await nightly.WithKey(nightly.Key).TryAcquireAsync(Hour) + " " + await nightly.ReleaseAsync() + " "
             + await nightly.TryAcquireAsync(Hour) + " " + await CodeAsync(nightly.RenewAsync(Hour)));
 
+        var maria = tranca.LockLease("order/42 & ..").ForUser("shop", "maria");
+        var bia = tranca.LockLease("order/42 & ..").ForUser("shop", "bia");
+        await maria.AcquireAsync(Hour);
+        var holder = await bia.HolderAsync();
+        Console.WriteLine("edited by: " + holder.User + " " + holder.Application + " " + (holder.Since == maria.Since) + " "
+            + (holder.Until == maria.Since + Hour) + " " + await bia.TryAcquireAsync(Hour));
+        Func<LockScope, Task> nothing = scope => Task.CompletedTask;
+        Console.WriteLine("during a save: " + await maria.SaveAsync(maria.Token, async scope =>
+            await CodeAsync(maria.SaveAsync(maria.Token, nothing)) + " " + await CodeAsync(bia.TakeOverAsync(Hour))));
+        await bia.TakeOverAsync(Hour, "at lunch");
+        Console.WriteLine("taken over: " + await CodeAsync(maria.SaveAsync(maria.Token, nothing)) + " " + await CodeAsync(maria.RenewAsync(Hour))
+            + " " + await CodeAsync(bia.SaveAsync(bia.Token, nothing)) + " " + await maria.ReleaseAsync() + " " + await bia.ReleaseAsync()
+            + " " + (await bia.HolderAsync() == null));
+
         var ana = tranca.Owner("ana");
         var eva = tranca.Owner("eva");
         var reentrant = new LockOptions { Reentrant = true };

@@ -61,6 +61,33 @@ public final class HandlesTest {
   }
 
   @Test
+  public void aSaveRunsUnderItsUsersLeaseAndNotAfterATakeOver() {
+    UserLease maria = tranca.lockLease("order/42").forUser("shop", "maria");
+    UserLease bia = tranca.lockLease("order/42").forUser("shop", "bia");
+    assertFalse(bia.holder().isPresent());
+    maria.acquire(HOUR);
+    assertFalse(bia.tryAcquire(HOUR));
+    UserLease.Holder holder = bia.holder().get();
+    assertEquals("maria of shop", holder.user() + " of " + holder.application());
+    assertEquals(maria.since(), holder.since());
+    assertEquals(maria.since().plus(HOUR), holder.until());
+    long token = maria.save(maria.token(), lock -> {
+      assertEquals(true, assertThrows(RefusedException.class, () -> maria.save(maria.token(), again -> 0)).detail().get("isSaving"));
+      assertEquals("held", assertThrows(RefusedException.class, () -> bia.takeOver(HOUR)).code());
+      return lock.token();
+    });
+    maria.renew(HOUR);
+    bia.takeOver(HOUR, "at lunch");
+    assertTrue(maria.token() < token && token < bia.token());
+    RefusedException late = assertThrows(RefusedException.class, () -> maria.save(maria.token(), lock -> 0));
+    assertEquals("notHolder bia", late.code() + " " + late.detail().get("user"));
+    assertEquals("notHolder", assertThrows(RefusedException.class, () -> maria.renew(Duration.ZERO)).code());
+    assertFalse(maria.release());
+    assertTrue(bia.release());
+    assertThrows(IllegalArgumentException.class, () -> tranca.lockLease("order/42").forUser("shop", null));
+  }
+
+  @Test
   public void eachAcquireOfALeaseWithoutAKeyIsANewHolder() {
     LockLease lease = tranca.lockLease("twice");
     assertTrue(lease.tryAcquire(HOUR));

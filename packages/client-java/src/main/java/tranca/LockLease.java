@@ -69,6 +69,17 @@ public final class LockLease {
   }
 
   /**
+   * Returns the edit lock of these names: a lease that belongs to a user, on every server of an application.
+   *
+   * @param application the same text on all servers of the application, in at most 200 bytes
+   * @param user the text that other users see, in at most 200 bytes
+   */
+  public UserLease forUser(String application, String user) {
+    if (isKeyGiven) throw new IllegalArgumentException("key: it is given, expected none in the lease of a user");
+    return new UserLease(caller, names, application, user);
+  }
+
+  /**
    * With the key and the names, another process of the same client name renews or releases the lease. Without {@link #withKey}, the
    * key is random, and changes with each later `acquire` that succeeds.
    */
@@ -163,10 +174,14 @@ public final class LockLease {
   }
 
   private Map<String, Object> terms(Duration duration) {
+    return Map.of("owner", HOLDER, "names", names, "durationMs", msOf(duration));
+  }
+
+  static long msOf(Duration duration) {
     if (duration.isNegative() || duration.isZero() || duration.compareTo(DURATION_MAX) > 0) {
       throw new IllegalArgumentException("duration: " + duration + ", expected 1 ms to 24 h");
     }
-    return Map.of("owner", HOLDER, "names", names, "durationMs", Owner.msOf(duration));
+    return Owner.msOf(duration);
   }
 
   /** Gives the token. */

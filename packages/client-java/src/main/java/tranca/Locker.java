@@ -22,8 +22,15 @@ final class Locker {
   private final Caller caller;
   private final String owner;
   private final Holder holder;
+  /** The field `lease` of a save, or null. Only the cluster can check it, so a save borrows no name. */
+  private final Map<String, Object> lease;
 
   Locker(Caller caller, String owner, Holder holder) {
+    this(caller, owner, holder, null);
+  }
+
+  Locker(Caller caller, String owner, Holder holder, Map<String, Object> lease) {
+    this.lease = lease;
     this.caller = caller;
     this.owner = owner;
     this.holder = holder;
@@ -48,7 +55,7 @@ final class Locker {
     List<Lock> borrowed = new ArrayList<>();
     try {
       List<String> fresh = new ArrayList<>(request.names);
-      if (!proven.isEmpty()) fresh.removeIf(name -> borrow(name, request, proven, borrowed));
+      if (!proven.isEmpty() && lease == null) fresh.removeIf(name -> borrow(name, request, proven, borrowed));
       boolean mayGuardRows = isBlock && request.guardsRows && !fresh.isEmpty();
       if (mayGuardRows && (Enclosing.isInTransaction() || Spring.isInTransaction())) throw Mistake.of("lockInTransaction", CURES);
       Holding holding = new Holding(fresh.isEmpty() ? null : caller.live(patience), "lock", owner, fresh);
@@ -99,6 +106,7 @@ final class Locker {
     for (String name : holding.names) locks.add(Map.of("name", name, "mode", request.mode));
     Map<String, Object> asked = new HashMap<>(Map.of("owner", owner, "locks", locks, "waitMs", Owner.msOf(request.waitLimit)));
     if (holding.isOfCall) asked.put("call", isBlock ? "block" : "handle");
+    if (lease != null) asked.put("lease", lease);
     List<Lock> hinted = request.isDetached ? List.of() : Enclosing.blocks();
     // The mutexes and hidden blocks of this thread lend no names, but they certainly stay held while the thread waits.
     List<Lock> certain = Enclosing.locksOfThread();

@@ -79,6 +79,8 @@ final class Pending {
 
   /** Returns true if it asks for a lock that is a holder of its own, or that names enclosing locks. */
   boolean isLockCall() {
+    // A member without the feature `calls` does not know the leases of users either.
+    if (fields.containsKey("application")) return true;
     Collection<?> parts = operation.name.equals("lock.acquire") ? List.of(fields) : (Collection<?>) fields.get("parts");
     return parts != null && parts.stream().map(Fields::of)
         .anyMatch(part -> part.get("call") != null || part.get("proofs") != null || part.get("hints") != null);
