@@ -32,6 +32,7 @@ export const areas = {
   hunt: [...core, ...packages('simulator'), 'scripts/hunt.mjs'],
   programs: [...core, ...packages('client-kit')],
   'kit-programs': [...otherClients, ...packages('gateway/src client-kit')],
+  'shop-editors': [...core, 'packages/client/example'],
   hardware: packages('hardlock'),
   slow: [...core, ...packages('hardlock playground portal/src simulator')],
   erp: numbers,

@@ -275,6 +275,12 @@ const ofReleases = [
     alone: true,
     needs: ['clients', 'conda:dotnet', 'conda:java21'],
   },
+  {
+    name: 'shop-editors',
+    full: 'TRANCA_SHOP_EDITORS=all npm run -s test:erp -- example-shop',
+    alone: true,
+    needs: ['postgres'],
+  },
   { name: 'explore', short: 'npm run -s explore', seconds: 32 },
   {
     name: 'disk-sweep',

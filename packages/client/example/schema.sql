@@ -6,5 +6,8 @@ CREATE TABLE orders (id serial PRIMARY KEY, customer text NOT NULL, product int 
 -- A real shop adds the key, because a process that freezes can lose its lock.
 CREATE TABLE invoice (number text PRIMARY KEY, order_id int NOT NULL REFERENCES orders, product int NOT NULL);
 
+-- An order's latest note counts. The earlier ones show who has changed it.
+CREATE TABLE note (id serial PRIMARY KEY, order_id int NOT NULL REFERENCES orders, author text NOT NULL, text text NOT NULL);
+
 INSERT INTO product SELECT id, 1000000 FROM generate_series(1, 20) AS id;
 INSERT INTO product VALUES (21, 5);

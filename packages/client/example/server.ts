@@ -4,16 +4,20 @@ import { createServer, type IncomingMessage } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { Connector, isTrancaError } from '@tranca/client'
 import pg from 'pg'
+import { Notes } from './notes.ts'
 import { Refusal, Shop } from './shop.ts'
 
 const pool = new pg.Pool()
 pool.on('error', (error) => console.warn(error.message))
+const { TRANCA_CA: caFile, TRANCA_CERT: certFile, TRANCA_KEY: keyFile } = process.env
 const tranca = new Connector({
   addresses: process.env.TRANCA_ADDRESSES ?? '127.0.0.1:5555,127.0.0.1:5556,127.0.0.1:5557',
   namespace: 'production',
+  ...(caFile && { tls: { caFile, certFile, keyFile } }),
 })
 tranca.on('lost', (error) => console.warn(error.message))
 const shop = new Shop(tranca, pool, await tranca.numbers(pool))
+const notes = new Notes(tranca, pool)
 
 /** Runs the action that a request names, and returns the text of the response. */
 async function route(request: IncomingMessage): Promise<string> {
@@ -33,11 +37,26 @@ async function route(request: IncomingMessage): Promise<string> {
       return String(await shop.order(await shop.authenticate(token), id('product')))
     case 'POST /invoice':
       return shop.invoice(await shop.authenticate(token), id('order'))
+    case 'POST /edit':
+      return notes.open(await shop.authenticate(token), id('order'))
+    case 'POST /take-over':
+      return notes.takeOver(await shop.authenticate(token), id('order'))
+    case 'POST /save': {
+      const user = await shop.authenticate(token)
+      await notes.save(user, id('order'), parameter('token', /^\d{1,15}$/), parameter('note', /^.{1,200}$/))
+      return 'Saved.'
+    }
+    case 'POST /close':
+      await notes.close(await shop.authenticate(token), id('order'))
+      return 'Closed.'
     case 'POST /sign-out':
       await shop.signOut(token)
       return 'Goodbye.'
     default:
-      throw new Refusal(404, 'Expected a POST to /sign-in, /order, /invoice or /sign-out.')
+      throw new Refusal(
+        404,
+        'Expected a POST to /sign-in, /order, /invoice, /edit, /take-over, /save, /close or /sign-out.',
+      )
   }
 }
 

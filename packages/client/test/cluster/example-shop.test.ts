@@ -3,7 +3,8 @@
 // shows it, then with 200 users.
 import { execFile } from 'node:child_process'
 import { readFileSync, writeFileSync } from 'node:fs'
-import { join } from 'node:path'
+import { dirname, join } from 'node:path'
+import { fileURLToPath } from 'node:url'
 import { promisify } from 'node:util'
 import { openAdmin } from '@tranca/client'
 import { startDevCluster } from '@tranca/dev-cluster'
@@ -12,6 +13,7 @@ import { formatKeyFile, generateKeyPair, signKey } from '@tranca/license-key'
 import { exampleLicense, fullProduct } from '@tranca/license-key/example'
 import { until } from '@tranca/tool/until'
 import t from 'tap'
+import { ShopEditors, type StoredNote } from './shop-editors.ts'
 import { type Reply, ShopServers } from './shop-servers.ts'
 
 t.setTimeout(300_000)
@@ -21,6 +23,8 @@ const USERS = 200
 const SCARCE = { product: 21, units: 5 }
 /** The number of purchases between one disturbance (a deploy, or the loss of the leader) and the next. */
 const PURCHASES_BETWEEN = 50
+/** True if all users edit the notes of orders, and not only every tenth. */
+const DO_ALL_EDIT = process.env.TRANCA_SHOP_EDITORS === 'all'
 
 const exampleFile = (name: string) =>
   readFileSync(new URL(`../../../example/${name}`, import.meta.url), 'utf8')
@@ -32,6 +36,7 @@ writeFileSync(vendorPublicKey, vendor.publicKeyPem)
 const cluster = await startDevCluster({
   directory: join(directory, 'cluster'),
   ports: 'free',
+  tls: true,
   vendorPublicKey,
 })
 t.teardown(() => cluster.close())
@@ -39,12 +44,31 @@ const postgres = await Postgres.open()
 t.teardown(() => postgres.close())
 await postgres.query(exampleFile('schema.sql'))
 await cluster.whenReady()
-const admin = openAdmin(cluster.addresses)
+const admin = openAdmin(cluster.addresses, cluster.network)
 t.teardown(() => admin.close())
 const products = [{ ...fullProduct(USERS), consumerKey: ['user', 'group'] as const }]
 const file = formatKeyFile(signKey(exampleLicense({ products }), vendor.privateKeyPem))
 await admin.request({ op: 'key.install', file })
-const servers = new ShopServers({ ...postgres.env, TRANCA_ADDRESSES: cluster.addresses.join() })
+const trancaProgram = fileURLToPath(new URL('../../../../cli/bin/tranca.js', import.meta.url))
+const certs = dirname(cluster.tls!.ca)
+await promisify(execFile)(process.execPath, [
+  trancaProgram,
+  'cert',
+  'client',
+  certs,
+  'web-2',
+  '--role',
+  'client',
+])
+const servers = new ShopServers(
+  ['app', 'web-2'].map((name) => ({
+    ...postgres.env,
+    TRANCA_ADDRESSES: cluster.addresses.join(),
+    TRANCA_CA: cluster.tls!.ca,
+    TRANCA_CERT: join(certs, 'clients', `${name}.crt`),
+    TRANCA_KEY: join(certs, 'clients', `${name}.key`),
+  })),
+)
 t.teardown(() => servers.kill())
 await servers.start()
 
@@ -67,7 +91,7 @@ class User {
 
   constructor(id: number) {
     this.id = id
-    this.name = `user${id}`
+    this.name = `${id % 3 === 0 ? 'boss' : 'user'}${id}`
   }
 
   async signIn(): Promise<void> {
@@ -138,8 +162,8 @@ function settledCounter() {
 }
 
 await t.test('the calls of the README print what it says', async (t) => {
-  const [, calls] = /```sh\n(AUTH=.*?)```/s.exec(exampleFile('README.md'))!
-  const script = calls!.replace(/127\.0\.0\.1:300([12])/g, (_, digit) => servers.urls[digit - 1]!)
+  const calls = exampleFile('README.md').match(/(?<=```sh\n)(?:AUTH|BOSS)=.*?(?=```)/gs)!
+  const script = calls.join('').replace(/127\.0\.0\.1:300([12])/g, (_, digit) => servers.urls[digit - 1]!)
   const env = { ...process.env, no_proxy: '*' }
   const { stdout } = await promisify(execFile)('bash', ['-ec', script], { env })
   const shown = [...script.matchAll(/# (.*)$/gm)].map(([, line]) => line)
@@ -153,14 +177,27 @@ await t.test('200 users take all units, and the next user gets a ticket', async 
   t.match(await servers.post(0, '/sign-in?user=late'), { status: 403, text: /exhausted.* \w{4}-\w{4}\.$/ })
 })
 
+let editors: ShopEditors
+
 await t.test('no request fails during a rolling deploy and the loss of the leader', async (t) => {
+  const edited = await postgres.query<{ id: number }>(
+    `INSERT INTO orders (customer, product) SELECT 'maria', 1 FROM generate_series(1, ${DO_ALL_EDIT ? 41 : 5}) RETURNING id`,
+  )
+  editors = new ShopEditors(
+    servers,
+    edited.map(({ id }) => id),
+  )
   const end = new AbortController()
   const visit = async (user: User) => {
     await user.buy(user.id % 10 === 0 ? SCARCE.product : undefined)
     // A quarter of the users stay signed in and send no more requests. A request would acquire the user's license seat
     // again, so only idle users can show whether the cluster has lost a seat.
-    if (user.id % 4 === 0) return
+    if (user.id % 4 === 0) {
+      while (DO_ALL_EDIT && !end.signal.aborted) await editors.edit(user)
+      return
+    }
     while (!end.signal.aborted) {
+      if (DO_ALL_EDIT || user.id % 10 === 3) for (let count = 0; count < 3; count++) await editors.edit(user)
       await user.signOutWhileBuying()
       await user.signIn()
       await user.buy(user.id % 10 === 1 ? SCARCE.product : undefined)
@@ -182,6 +219,14 @@ await t.test('no request fails during a rolling deploy and the loss of the leade
   }
   await Promise.all([disturb(), ...users.map(visit)]).finally(() => end.abort())
   t.equal(servers.errors, '')
+})
+
+await t.test('no note is saved by a user who had lost the order', async (t) => {
+  const notes = await postgres.query<StoredNote>('SELECT * FROM note WHERE order_id > 1 ORDER BY id')
+  t.comment(JSON.stringify(editors.seen))
+  t.strictSame(editors.wrongNotes(notes), [])
+  t.equal(notes.length, editors.seen.saves)
+  for (const [what, count] of Object.entries(editors.seen)) t.ok(count > 0, `there were ${what}`)
 })
 
 await t.test('the units in use equal the users who are signed in', async (t) => {

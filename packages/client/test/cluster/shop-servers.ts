@@ -25,12 +25,13 @@ interface Server {
 export class ShopServers {
   /** The text that the server processes have written to their standard error. */
   errors = ''
-  readonly #env: NodeJS.ProcessEnv
+  readonly #envs: readonly NodeJS.ProcessEnv[]
   readonly #servers: Server[] = []
   readonly #children: ChildProcess[] = []
 
-  constructor(env: NodeJS.ProcessEnv) {
-    this.#env = { ...process.env, ...env, PORT: '0' }
+  /** @param envs the environment of each of the two servers */
+  constructor(envs: readonly NodeJS.ProcessEnv[]) {
+    this.#envs = envs.map((env) => ({ ...process.env, ...env, PORT: '0' }))
   }
 
   get urls(): string[] {
@@ -38,7 +39,7 @@ export class ShopServers {
   }
 
   async start(): Promise<void> {
-    this.#servers.push(...(await Promise.all([this.#spawn(), this.#spawn()])))
+    this.#servers.push(...(await Promise.all([this.#spawn(0), this.#spawn(1)])))
   }
 
   /** Sends one request to the server with this index, modulo 2. A failed request is never sent again. */
@@ -64,7 +65,7 @@ export class ShopServers {
    */
   async deploy(index: number): Promise<unknown> {
     const old = this.#servers[index]!
-    this.#servers[index] = await this.#spawn()
+    this.#servers[index] = await this.#spawn(index)
     await Promise.all(old.running)
     old.child.kill('SIGTERM')
     const [exitCode] = await old.closed
@@ -75,8 +76,11 @@ export class ShopServers {
     for (const child of this.#children) child.kill('SIGKILL')
   }
 
-  async #spawn(): Promise<Server> {
-    const child = spawn(process.execPath, [program], { env: this.#env, stdio: ['ignore', 'pipe', 'pipe'] })
+  async #spawn(index: number): Promise<Server> {
+    const child = spawn(process.execPath, [program], {
+      env: this.#envs[index],
+      stdio: ['ignore', 'pipe', 'pipe'],
+    })
     this.#children.push(child)
     const closed = once(child, 'close')
     child.stderr.setEncoding('utf8').on('data', (piece) => {
