@@ -426,6 +426,18 @@ await t.test('a key user takes a unit back, and says why', async (t) => {
   await dialog.waitFor({ state: 'detached' })
 })
 
+await t.test('an edit lock shows its user, its end, and a running save', async (t) => {
+  const lease = scene.sessions[0]!.lockLease('order/42', { application: 'shop', user: hostile[0]! })
+  await lease.acquire(3_600_000)
+  const page = await signIn(t, 'admin')
+  await go(page, 'locks')
+  const row = page.locator('tbody tr', { hasText: 'order/42' })
+  await row.getByText(/^até .*\d\d:\d\d$/).waitFor()
+  t.match(await row.innerText(), hostile[0]!)
+  await lease.save(lease.token, () => row.getByText('salvando agora').waitFor())
+  await lease.release()
+})
+
 await t.test('an administrator ends a session, and a person changes the own password', async (t) => {
   const [first] = scene.sessions
   await first!.request({ op: 'user.set', name: 'rui', role: 'admin', password: await hashPassword(password) })
