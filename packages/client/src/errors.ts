@@ -3,7 +3,7 @@
  * `detail` has the fields that belong to that code. Refusals by the ledger have fields too: for example, the code
  * `held` has `holders`.
  */
-import { type Detail, TrancaError } from '@tranca/protocol'
+import { type Detail, markErrorClasses, TrancaError } from '@tranca/protocol'
 
 export { type Detail, TrancaError }
 
@@ -131,6 +131,20 @@ export class WatchCompactedError extends TrancaError {
     })
   }
 }
+
+markErrorClasses({
+  AbortedError,
+  BadAnswerError,
+  ClosedError,
+  ConnectionError,
+  DeadlineError,
+  InvalidRequestError,
+  OutcomeUnknownError,
+  QueueFullError,
+  RefusedError,
+  SessionLostError,
+  WatchCompactedError,
+})
 
 function needOfEmergency(operation: string, { name }: Detail): string {
   if (operation === 'lock.acquire') return 'only draw.lock gives a lock, and it needs emergency.database'

@@ -1,3 +1,4 @@
+import { markErrorClasses } from '@tranca/protocol'
 import { TrancaError } from '../errors.ts'
 
 const problems = {
@@ -44,3 +45,5 @@ export class ReconcileError extends TrancaError {
     this.values = values
   }
 }
+
+markErrorClasses({ ReconcileError })

@@ -98,7 +98,7 @@ export {
 } from './operations/index.ts'
 export { type Behalf, personRoles, type Role, roles } from './roles.ts'
 export type { FieldNode, SchemaNode } from './schema/schema.ts'
-export { type Detail, TrancaError } from './tranca-error.ts'
+export { type Detail, markErrorClasses, TrancaError } from './tranca-error.ts'
 export { agreeVersion, features, isOutdatedLibrary, versions } from './versions.ts'
 export { FrameReader } from './wire/frame-reader.ts'
 export type { Value, ValueMap } from './wire/value.ts'
