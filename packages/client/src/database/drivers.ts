@@ -109,7 +109,7 @@ export function driverOf(pool: Foreign, field: string): Driver {
   if (isAdapter(pool)) return adapted(pool, (handle) => handle !== undefined)
   const found = pool?.constructor?.name ?? String(pool)
   const expected =
-    'a pool of pg, mysql2, mssql or oracledb; Prisma, Drizzle, Kysely, TypeORM, Knex or Sequelize with a pool; ' +
+    'a pool of pg, mysql2, mssql or oracledb; Prisma 7, Prisma 8 on PostgreSQL, Drizzle, Kysely, TypeORM, Knex or Sequelize with a pool; ' +
     '{ run, transaction } or { query }; not a single connection or a transaction'
   throw new TrancaError('invalid', `${field}: ${found}: expected ${expected}`)
 }

@@ -2,12 +2,13 @@ import { TrancaError } from '../errors.ts'
 import type { Adapter } from './adapter.ts'
 import { isRolledBack, isUnpreparable } from './driver-errors.ts'
 import { transactionEnded } from './mistakes.ts'
+import { prisma8 } from './prisma-8.ts'
 import { orderTransactions, runSavepoint } from './prisma-transactions.ts'
 import { chainAfterDeadlock, closeConnection } from './rollback.ts'
 import { type Foreign, has } from './shape.ts'
 import { givesRows } from './sql.ts'
 
-// This file has the adapters for Prisma, Drizzle, Kysely and TypeORM. It recognizes each framework by its methods and
+// This file has the adapters for Prisma 7, Drizzle, Kysely and TypeORM. It recognizes each framework by its methods and
 // fields, because none of them is a dependency.
 //
 // A task that a transaction's callback has started may outlive the callback, as the other tasks in a `Promise.all` do
@@ -294,4 +295,4 @@ function isolationOf(options: object): { isolationLevel?: string } {
   return isolationLevel === undefined ? {} : { isolationLevel }
 }
 
-export const frameworks: readonly Framework[] = [prisma, drizzle, kysely, typeorm]
+export const frameworks: readonly Framework[] = [prisma, prisma8, drizzle, kysely, typeorm]

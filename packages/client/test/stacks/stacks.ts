@@ -3,6 +3,8 @@ import * as mikroMariaDb from '@mikro-orm/mariadb'
 import * as mikroPg from '@mikro-orm/postgresql'
 import { PrismaMariaDb } from '@prisma/adapter-mariadb'
 import { PrismaPg } from '@prisma/adapter-pg'
+import { defineContract, postgres15, postgresDriver } from '@prisma/orm-postgres/contract-builder'
+import prismaPostgres from '@prisma/orm-postgres/runtime'
 import type { Adapter, Connector, Draw, Numbers } from '@tranca/client'
 import * as mysqlCore from 'drizzle-orm/mysql-core'
 import { drizzle as drizzleMysql } from 'drizzle-orm/mysql2'
@@ -60,6 +62,32 @@ async function prisma(tranca: Connector, db: PgPrisma, end = async () => {}) {
     own: (work) => db.$transaction(work),
     nested: (tx, work) => tx.$transaction(work),
     close: () => db.$disconnect().then(end),
+  })
+}
+
+async function prisma8(tranca: Connector, address: Address) {
+  const contract = defineContract(
+    { requiredCapabilities: [...postgres15, ...postgresDriver] },
+    ({ field, model, type }) => ({
+      models: { invoice: model('invoice', { fields: { number: field.column(type.String()).id() } }) },
+    }),
+  )
+  const pool = pgPool(address)
+  const db = prismaPostgres({ contract, pg: pool })
+  return stack(await tranca.numbers(db), {
+    pool: db,
+    serializable: { isolationLevel: 'Serializable' },
+    insert: (tx, number) => tx.orm.public.invoice.create({ number }),
+    raw: (tx, text) =>
+      tx.execute(
+        tx.raw
+          .sql([text] as never)
+          .affectedCount()
+          .build(),
+      ),
+    own: (work) => db.transaction(work),
+    nested: (tx, work) => tx.transaction(work),
+    close: () => db.close().then(() => pool.end()),
   })
 }
 
@@ -211,6 +239,7 @@ export const stacks: Record<string, Record<string, (tranca: Connector, address: 
       const pool = pgPool(address)
       return prisma(tranca, new PgPrisma({ adapter: new PrismaPg(pool) }), () => pool.end())
     },
+    'Prisma 8': prisma8,
     Drizzle(tranca, address) {
       const db = drizzlePg({ client: pgPool(address) })
       return drizzle(tranca, db, () => db.$client.end())
