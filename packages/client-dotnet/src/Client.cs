@@ -162,11 +162,9 @@ namespace Tranca
         internal static async Task<Numbers> NumbersAsync(ICaller caller, Owner owner, Func<DbConnection> connect, Action<Exception> onError)
         {
             onError = onError ?? (error => Trace.TraceInformation("Tranca: a number is settled later: {0}", error.Message));
-            var log = Settler.Harmless(onError);
-            var check = new TableCheck(caller, log);
-            var numbers = new Numbers(caller, owner, await NumberTable.OpenAsync(connect, check).ConfigureAwait(false), check, log);
-            await numbers.WaitForFirstRoundAsync().ConfigureAwait(false);
-            return numbers;
+            var opening = new NumbersOpening(caller, connect, Settler.Harmless(onError));
+            await opening.BeginAsync().ConfigureAwait(false);
+            return new Numbers(owner, opening);
         }
 
         /// <summary>Call it once a minute with all users who are still there. The others lose what they hold.</summary>

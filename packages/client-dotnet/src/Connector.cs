@@ -117,7 +117,7 @@ namespace Tranca
             return new LockLease(sessions, @namespace, names, null);
         }
 
-        /// <summary>As that of <see cref="Client"/>. It needs no cluster to open, and settles numbers until the connector is closed.</summary>
+        /// <summary>As that of <see cref="Client"/>. It opens without the cluster or the database, and settles numbers until the connector is closed.</summary>
         public Task<Numbers> NumbersAsync(DbProviderFactory provider, string connectionString, Action<Exception> onError = null)
         {
             return NumbersAsync(NumberTable.Connector(provider, connectionString), onError);

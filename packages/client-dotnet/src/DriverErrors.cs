@@ -3,6 +3,7 @@ using System.Collections;
 using System.Collections.Generic;
 using System.Data.Common;
 using System.Linq;
+using System.Net.Sockets;
 using System.Text.RegularExpressions;
 
 namespace Tranca
@@ -16,6 +17,11 @@ namespace Tranca
         private const string NoTable = "42P01|42S02|tranca_numbers' doesn't exist|no such table|Invalid object name|ORA-00942";
         /// <summary>The providers of SQLite agree only on the text.</summary>
         private const string DuplicateKey = "UNIQUE constraint failed";
+        /// <summary>
+        /// The SQL states of a server that is down, starting or full, and the numbers of MySQL's and SQL Server's providers for it. The
+        /// state 08004, a refused sign-in, is not among them.
+        /// </summary>
+        private const string Unreachable = "^(08(?!004)...|57P0[123]|53300|1042|200[23]|-2|53|258|1006[01]|11001)$";
         private const string Credentials = @"(?i)(?<=//)\S*@|(password|pwd)\s*=.*";
 
         /// <summary>Whether the database has answered that it takes no such write. It then has no row of it, and holds no lock.</summary>
@@ -23,6 +29,14 @@ namespace Tranca
         {
             return LayersOf(error).OfType<DbException>()
                 .Any(one => CodesOf(one, dialect).Intersect(ErrorCodes.WriteRefused).Any() || Regex.IsMatch(one.Message, NoTable));
+        }
+
+        /// <summary>Whether the database is down or out of reach. A refused password or a missing database is not such an error.</summary>
+        internal static bool IsUnreachable(Exception error)
+        {
+            return LayersOf(error).Any(one => one is SocketException || one is TimeoutException || one is DbException && SourcesOf(one)
+                .SelectMany(source => ValuesOf(source, "SqlState", "SQLState", "Number", "NativeError"))
+                .Any(code => Regex.IsMatch(Sql.Text(code), Unreachable)));
         }
 
         /// <summary>Whether InnoDB refuses a read because the table is younger than the snapshot. So that transaction has lasted.</summary>
@@ -52,10 +66,14 @@ namespace Tranca
         }
 
         /// <summary>ODBC and OLE DB have the codes in a list of errors.</summary>
+        private static IEnumerable<object> SourcesOf(Exception error)
+        {
+            return ValuesOf(error, "Errors").OfType<IEnumerable>().SelectMany(list => list.Cast<object>()).Concat(new[] { error });
+        }
+
         private static IEnumerable<string> CodesOf(DbException error, Dialect dialect)
         {
-            var sources = ValuesOf(error, "Errors").OfType<IEnumerable>().SelectMany(list => list.Cast<object>()).Concat(new[] { error });
-            return sources.SelectMany(source => ValuesOf(source, "SqlState", "SQLState").Select(Sql.Text)
+            return SourcesOf(error).SelectMany(source => ValuesOf(source, "SqlState", "SQLState").Select(Sql.Text)
                 .Concat(ValuesOf(source, "Number", "NativeError", "SqliteErrorCode").Select(number => CodeOf(Sql.Text(number), dialect))));
         }
 

@@ -27,20 +27,15 @@ namespace Tranca
         internal const string OwnerName = "tranca.numbers";
 
         private readonly Owner defaultOwner;
-        private readonly NumberTable table;
-        private readonly Settler settler;
+        private readonly NumbersOpening opening;
         /// <summary>The transactions that this object has begun and will end, by their connections.</summary>
         private readonly IDictionary<DbConnection, Draws> running = new ConcurrentDictionary<DbConnection, Draws>();
 
-        internal Numbers(ICaller caller, Owner defaultOwner, NumberTable table, TableCheck check, Action<Exception> onError)
+        internal Numbers(Owner defaultOwner, NumbersOpening opening)
         {
             this.defaultOwner = defaultOwner;
-            this.table = table;
-            settler = new Settler(caller, table, check, onError);
-            _ = NumberTable.WithoutContext(settler.RunAsync);
+            this.opening = opening;
         }
-
-        internal Task WaitForFirstRoundAsync() => settler.WaitForFirstRoundAsync();
 
         /// <summary>
         /// Opens a connection, begins a transaction, runs <paramref name="work"/> and commits, or rolls back if it throws. Then
@@ -54,7 +49,8 @@ namespace Tranca
         {
             // It would wait for a second connection while it holds one.
             if (Enclosing.Current.Transactions.Any(draws => running.Values.Contains(draws))) throw Mistake.NestedTransaction();
-            using (var connection = await table.ConnectAsync().ConfigureAwait(false))
+            await opening.OpenAsync().ConfigureAwait(false);
+            using (var connection = await opening.Table.ConnectAsync().ConfigureAwait(false))
             {
                 return await RunAsync(connection, work, isolation, connection.Close).ConfigureAwait(false);
             }
@@ -75,6 +71,7 @@ namespace Tranca
                 var nested = Mistake.NestedTransaction();
                 throw new InvalidOperationException(nested.Message, nested);
             }
+            await opening.OpenAsync().ConfigureAwait(false);
             return await RunAsync(connection, work, isolation, null).ConfigureAwait(false);
         }
 
@@ -144,7 +141,8 @@ namespace Tranca
             {
                 return await draw(own).ConfigureAwait(false);
             }
-            var draws = new Draws(table, settler, transaction) { ReadsEpoch = true };
+            await opening.OpenAsync().ConfigureAwait(false);
+            var draws = new Draws(opening.Table, opening.Settler, transaction) { ReadsEpoch = true };
             try
             {
                 return await draw(draws).ConfigureAwait(false);
@@ -158,23 +156,25 @@ namespace Tranca
         /// <summary>
         /// Settles the numbers of lost holders now, as the background does every two seconds. Returns how many stay in doubt.
         /// </summary>
-        public Task<int> SettleDoubtsAsync()
+        public async Task<int> SettleDoubtsAsync()
         {
-            return NumberTable.WithoutContext(settler.RoundAsync);
+            await opening.OpenAsync().ConfigureAwait(false);
+            return await NumberTable.WithoutContext(opening.Settler.RoundAsync).ConfigureAwait(false);
         }
 
         /// <summary>Ends the background work, for example before the pool closes. The end of the session does the same.</summary>
         public void Dispose()
         {
-            settler.Stop();
+            opening.Stop();
         }
 
         /// <summary><paramref name="giveBack"/> frees the connection before the cluster is asked; null: it is the application's.</summary>
         private async Task<T> RunAsync<T>(
             DbConnection connection, Func<DbTransaction, Draw, Task<T>> work, IsolationLevel? isolation, Action giveBack)
         {
-            var marked = new MarkedTransaction(table.Dialect, connection, isolation);
-            var draws = running[connection] = new Draws(table, settler, marked.Transaction);
+            var settler = opening.Settler;
+            var marked = new MarkedTransaction(opening.Table.Dialect, connection, isolation);
+            var draws = running[connection] = new Draws(opening.Table, settler, marked.Transaction);
             draws.Around.Enter(draws);
             Draw draw = (owner, sequence, width, company, branch) =>
                 draws.NextAsync(owner, Sequence.Of(sequence, width, company, branch), CancellationToken.None);

@@ -3,6 +3,9 @@ using System.Data.Common;
 using System.Data.Odbc;
 using System.IO;
 using System.Linq;
+using System.Net;
+using System.Net.Sockets;
+using System.Text.RegularExpressions;
 using System.Threading;
 using System.Threading.Tasks;
 using Tranca;
@@ -35,6 +38,7 @@ internal static class Mistakes
             }));
             await OpenTransactionAsync(args[0], args[1]);
             await OneConnectionAsync();
+            await DownAtStartAsync();
             await CopyAsync(args[3]);
             await DroppedTableAsync();
         }
@@ -81,6 +85,22 @@ internal static class Mistakes
             {
                 while (await StateAsync() != "confirmed") await Task.Delay(20);
             });
+        }
+    }
+
+    private static async Task DownAtStartAsync()
+    {
+        var free = new TcpListener(IPAddress.Loopback, 0);
+        free.Start();
+        var present = Regex.Replace(settings, @"(?i)port=\d+", "Port=" + ((IPEndPoint)free.LocalEndpoint).Port);
+        free.Stop();
+        var isLogged = false;
+        using (var early = await tranca.NumbersAsync(() => new OdbcConnection(present), error => isLogged = true))
+        {
+            Func<Task> draw = () => early.TransactionAsync((transaction, _) => early.DrawAsync(transaction, "early"));
+            var whileDown = await CodeAsync(draw);
+            present = settings;
+            Console.WriteLine("down at the start: " + isLogged + " " + whileDown + " " + await CodeAsync(draw));
         }
     }
 

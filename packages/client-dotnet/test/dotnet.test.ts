@@ -293,6 +293,7 @@ for (const { name, missing, compile } of compilers) {
           'then rolled back: done 000002 free',
           'without a connection: Pending',
           'with one: done 000002 confirmed',
+          'down at the start: True OdbcException done',
           'another database: wrongDatabase',
           'a copy: databaseCopied',
           'moved: done',

@@ -196,8 +196,8 @@ export class Connector extends EventEmitter<ConnectorEvents> {
 
   /**
    * Sets up gapless document numbers that commit together with the rows of the application's database: see
-   * {@link Session.numbers}. This call succeeds even while the cluster is unreachable. Unresolved numbers are confirmed
-   * or rolled back in the background until the connector is closed.
+   * {@link Session.numbers}. This call succeeds even while the cluster or the database is unreachable. Unresolved numbers
+   * are confirmed or rolled back in the background until the connector is closed.
    */
   numbers<Pool extends object>(
     pool: NumbersOptions | Pool,

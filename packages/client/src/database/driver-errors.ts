@@ -23,6 +23,16 @@ const DUPLICATE_KEY_TEXT = /UNIQUE constraint failed/
  */
 const ROLLED_BACK = ['1213', '1020']
 
+/**
+ * The codes for a server that is down, starting or full: those of Node.js, PostgreSQL, postgres.js, MySQL, MariaDB's
+ * connector, Prisma 7, mssql and oracledb.
+ */
+const UNREACHABLE =
+  /^(E(CONN(REFUSED|RESET)|TIMEDOUT|(HOST|NET)UNREACH|NOTFOUND|AI_AGAIN|PIPE)|57P0[123]|53300|CONNECT_TIMEOUT|CONNECTION_CLOSED|PROTOCOL_CONNECTION_LOST|1040|1053|45028|P10(01|02|17)|ESOCKET|ETIMEOUT|NJS-5(0[0-3]|10))$/
+/** The messages of pg, Knex and Prisma 7 for such a server, where their errors have none of these codes. */
+const UNREACHABLE_TEXTS =
+  /Connection terminated|timeout exceeded when trying to connect|Timeout acquiring a connection|Can't reach database server|Server has closed the connection/
+
 /** The lists of database error codes, exported for the client libraries in other languages. */
 export const errorCodes = {
   writeRefused: [...NO_TABLE, ...READ_ONLY, ...NO_RIGHT],
@@ -49,6 +59,16 @@ export function isTableMissing(error: Foreign): boolean {
  */
 export function isWriteRefused(error: Foreign): boolean {
   return isTableMissing(error) || layersOf(error).some((one) => hasCode(one, [...READ_ONLY, ...NO_RIGHT]))
+}
+
+/** Returns true if the database is down or out of reach. A refused password or a missing database is not such an error. */
+export function isUnreachable(error: Foreign): boolean {
+  return [...layersOf(error), error?.cause?.cause, error?.meta?.driverAdapterError?.cause].some(
+    (one) =>
+      one?.syscall === 'connect' ||
+      [one?.code, one?.errno, one?.originalCode].some((code) => UNREACHABLE.test(code)) ||
+      UNREACHABLE_TEXTS.test(one?.message),
+  )
 }
 
 /** Returns the database's message about a unique key violation, or undefined if the error is of another kind. */

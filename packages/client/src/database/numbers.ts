@@ -15,6 +15,7 @@ import type { EmergencyDraws } from './emergency-draws.ts'
 import { mistake, mustBeSequence, tableMissing, throwIfLockLost, transactionLost } from './mistakes.ts'
 import { type DrawOptions, sequenceOf } from './named-sequence.ts'
 import { openTable } from './open-table.ts'
+import { LONG_WAIT_MS, Opening, SHORT_WAIT_MS } from './opening.ts'
 import { OwnTransaction, type SettleOptions, verifyRow } from './own-transaction.ts'
 import { isSuspect } from './rollback-cause.ts'
 import { keepInDoubt, rowOf, type Settlement } from './settle.ts'
@@ -126,14 +127,18 @@ export class Numbers<Handle = unknown> {
    * @internal Resolves when the background work has finished its first round, or after two seconds. That round confirms
    *   or returns the numbers that crashed or disconnected clients have left unresolved.
    */
-  readonly firstRound: Promise<void>
+  firstRound = Promise.resolve()
   readonly #caller: Caller
-  readonly #table: NumberTable
+  readonly #clock: Clock
   readonly #check: TableCheck
   readonly #source: Source
   readonly #onError: (error: unknown) => void
-  readonly #queue: SettleQueue
-  readonly #settler: Settler
+  /** Set until the table is open. `#table`, `#queue` and `#settler` exist only from then on. */
+  #opening: Opening | undefined
+  #table!: NumberTable
+  #queue!: SettleQueue
+  #settler!: Settler
+  #isClosed = false
   #emergency: EmergencyDraws | undefined
   /**
    * For each transaction, the reserved numbers that must be settled when it ends. The boolean is true if the number was
@@ -147,24 +152,32 @@ export class Numbers<Handle = unknown> {
    */
   constructor(
     { caller, clock }: Omit<NumbersPorts, 'random'>,
-    table: NumberTable,
+    table: NumberTable | undefined,
     source: Source,
     onError: (error: unknown) => void = () => undefined,
     check = new TableCheck({ caller: inBackground(caller), clock }),
   ) {
     this.#caller = caller
-    this.#table = table
+    this.#clock = clock
     this.#check = check
     this.#source = source
     this.#onError = safeErrorHandler(onError)
-    const parts = { caller: inBackground(caller), clock, table, check, source, onError: this.#onError }
+    if (table !== undefined) this.#start(table)
+  }
+
+  #start(table: NumberTable): void {
+    const [clock, check, source] = [this.#clock, this.#check, this.#source]
+    const parts = { caller: inBackground(this.#caller), clock, table, check, source, onError: this.#onError }
+    this.#opening = undefined
+    this.#table = table
     this.#queue = new SettleQueue(parts)
     this.#settler = new Settler({ ...parts, queue: this.#queue })
-    this.firstRound = this.#settler.start()
+    if (!this.#isClosed) this.firstRound = this.#settler.start()
   }
 
   /**
-   * Opens the table `tranca_numbers`, creates it if it is missing, and starts to settle numbers in the background.
+   * Opens the table `tranca_numbers`, creates it if it is missing, and starts to settle numbers in the background. If the
+   * database cannot be reached, the call warns and succeeds, and draws fail until the database answers.
    *
    * @throws TrancaError `database` if the table cannot be read or created; `databaseCopied` if the database is a copy
    *   or a replica; `sharedConnection` if the pool's connection is inside a transaction
@@ -178,18 +191,25 @@ export class Numbers<Handle = unknown> {
     const { onError } = options ?? ((database ?? {}) as NumbersOptions)
     const source = new Source(database, 'query')
     const check = new TableCheck({ caller: inBackground(ports.caller), clock: ports.clock })
-    const parts = { check, random: ports.random, onError: safeErrorHandler(onError) }
-    const table = await source.background((lease) => openTable(lease, parts))
-    const emergency = await ports.emergencyOf?.(table)
-    const numbers = new Numbers<Handle>(ports, table, source, onError, check)
-    numbers.#emergency = emergency
+    const numbers = new Numbers<Handle>(ports, undefined, source, onError, check)
+    const parts = { check, random: ports.random, onError: numbers.#onError }
+    numbers.#opening = new Opening({
+      ...{ source, clock: ports.clock, signal: ports.caller.signal, onError: parts.onError },
+      open: (connection) => openTable(connection, parts),
+      async onOpen(table) {
+        numbers.#emergency = await ports.emergencyOf?.(table)
+        numbers.#start(table)
+      },
+    })
+    const outage = await numbers.#opening.begin()
+    if (outage !== undefined) (onError === undefined ? process.emitWarning : parts.onError)(outage)
     await numbers.firstRound
     return numbers
   }
 
-  /** The id of the application's database, as shown in the cluster's list of numbers in doubt. */
+  /** The id of the application's database, as shown in the cluster's list of numbers in doubt. 0 until it has answered. */
   get database(): number {
-    return this.#table.id
+    return this.#opening === undefined ? this.#table.id : 0
   }
 
   /**
@@ -211,6 +231,7 @@ export class Numbers<Handle = unknown> {
     first: Query | ((connection: Handle, draw: Draws) => Promise<T>),
     second: object = {},
   ): Promise<T> {
+    if (this.#opening) await this.#opening.opened(typeof second === 'function' ? SHORT_WAIT_MS : LONG_WAIT_MS)
     return inTransaction(first, second, {
       source: this.#source,
       tableOf: async () => this.#table,
@@ -280,6 +301,7 @@ export class Numbers<Handle = unknown> {
   ): Promise<DrawnNumber> {
     const drawing: Promise<DrawnNumber> = (async () => {
       const sequence = sequenceOf(this.#caller, given, options)
+      if (this.#opening) await this.#opening.opened(SHORT_WAIT_MS)
       const connection = this.#source.connectionOfDraw(transaction)
       let written: WrittenInEpoch
       const use = async (row: NumberRow): Promise<boolean> => {
@@ -326,6 +348,7 @@ export class Numbers<Handle = unknown> {
   ): Promise<DrawnNumbers> {
     const drawing: Promise<DrawnNumbers> = (async () => {
       const sequence = sequenceOf(this.#caller, given, options)
+      if (this.#opening) await this.#opening.opened(SHORT_WAIT_MS)
       const [table, connection] = [this.#table, this.#source.connectionOfDraw(transaction)]
       const use = (rows: readonly NumberRow[]) => {
         throwIfReadWithoutAwait(drawing)
@@ -348,7 +371,8 @@ export class Numbers<Handle = unknown> {
    * Confirms or returns the numbers that are in doubt (have an unknown outcome) because their holders were lost. The
    * background work does the same every two seconds; this call does it at once. Returns how many numbers stay in doubt.
    */
-  settleDoubts(): Promise<number> {
+  async settleDoubts(): Promise<number> {
+    if (this.#opening) await this.#opening.opened(LONG_WAIT_MS)
     return this.#settler.round()
   }
 
@@ -357,6 +381,8 @@ export class Numbers<Handle = unknown> {
    * background work also stops when the session ends.
    */
   close(): void {
+    this.#isClosed = true
+    if (this.#opening) return void this.#opening.stop()
     this.#settler.stop()
     this.#queue.lookNow()
     this.#caller.confirmations?.flush()

@@ -3,8 +3,10 @@
 // all languages share.
 import { AsyncLocalStorage, AsyncResource } from 'node:async_hooks'
 import { type Connector, checkDatabase } from '@tranca/client'
+import { FaultProxy } from '@tranca/drills/erp/careless/fault-proxy'
 import { MariaDb } from '@tranca/drills/mariadb'
 import { Postgres } from '@tranca/drills/postgres'
+import { freePorts } from '@tranca/tool/free-ports'
 import { until } from '@tranca/tool/until'
 import knex from 'knex'
 import { Sequelize } from 'sequelize'
@@ -153,6 +155,26 @@ for (const [engine, server] of Object.entries({ postgresql: postgres, mariadb })
         await shop.mustBeUndone()
       })
 
+    // TypeORM's own `initialize` fails without the database.
+    if (name !== 'TypeORM')
+      await t.test(`${name} on ${engine}: a start while the database is down`, async (t) => {
+        const { tranca, address, sequence, settled } = await openErp(t, server, cluster)
+        const [port] = await freePorts(1)
+        const patience = name === 'Prisma' && server === mariadb && { acquireTimeout: TIMEOUT_MS }
+        const { numbers, raw, close } = await open(tranca, { ...address, port, ...patience })
+        t.teardown(close)
+        t.teardown(() => numbers.close())
+        const store = () =>
+          numbers.transaction(async (handle, draw) =>
+            raw(handle, `INSERT INTO invoice VALUES ('${(await draw(sequence)).text}')`),
+          )
+        await t.rejects(store(), { code: 'database', message: /^the database cannot be reached: \S/ })
+        const proxy = await FaultProxy.open(server.address, port)
+        t.teardown(() => proxy.close())
+        await store()
+        t.strictSame(await settled(), ['01', 0])
+      })
+
     await play('a deadline of the program', async (t, shop, tasks) => {
       let late = async (): Promise<unknown> => undefined
       const work = shop.numbers.transaction(async (handle, draw) => {
@@ -173,6 +195,16 @@ for (const [engine, server] of Object.entries({ postgresql: postgres, mariadb })
           { timeout: TIMEOUT_MS },
         )
         return t.rejects(work, { code: 'transactionLost', message: /expired transaction/ })
+      })
+
+    if (name === 'Prisma 8')
+      await play('its time-out while a write waits', (t, shop, tasks) => {
+        tasks.push(shop.unlock(TIMEOUT_MS))
+        const work = shop.numbers.transaction(
+          async (handle, draw) => shop.bill(handle, (await draw(shop.sequence)).text),
+          { timeout: TIMEOUT_MS },
+        )
+        return t.rejects(work, { code: /TRANSACTION_TIME/ })
       })
 
     if (name === 'Prisma') {

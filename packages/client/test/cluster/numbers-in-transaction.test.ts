@@ -4,6 +4,7 @@ import { connect, openAdmin, type Query, type Session } from '@tranca/client'
 import { systemClock } from '@tranca/client/internal'
 import { startDevCluster } from '@tranca/dev-cluster'
 import { Postgres } from '@tranca/drills/postgres'
+import { until } from '@tranca/tool/until'
 import pg from 'pg'
 import t, { type Test } from 'tap'
 
@@ -427,4 +428,50 @@ await t.test('a wrong `query` is named', async (t) => {
     code: 'database',
     message: /cannot be read or created: permission denied/,
   })
+})
+
+await t.test('a program starts while its database is down or silent, and only its draws fail', async (t) => {
+  const erp = await openErp(t)
+  const session = await erp.session()
+  const refused = Object.assign(new Error('connect ECONNREFUSED'), { code: 'ECONNREFUSED' })
+  const errors: unknown[] = []
+  let statementsLeft = 0
+  const query: Query = (sql) => (statementsLeft-- > 0 ? erp.pool.query(sql) : Promise.reject(refused))
+  const silence = Promise.withResolvers<void>()
+  const [down, silent] = await Promise.all([
+    session.numbers({ query, onError: (error) => errors.push(error) }),
+    session.numbers({ query: (sql) => silence.promise.then(() => erp.pool.query(sql)), onError: () => {} }),
+  ])
+  t.match(errors[0], { code: 'database', message: /cannot be reached: connect ECONNREFUSED/, cause: refused })
+  t.equal(await session.owner('u').withLock('order', () => 'locked'), 'locked')
+  await t.rejects(down.draw(query, 'nf'), { code: 'database' })
+  await t.rejects(down.drawMany(query, 'nf', 2), { code: 'database' })
+
+  down.close()
+  for (const count of [1, 2, 4]) {
+    statementsLeft = count
+    await t.rejects(
+      down.settleDoubts(),
+      { message: /cannot be reached/ },
+      `it fails after ${count} statements`,
+    )
+  }
+  statementsLeft = Number.POSITIVE_INFINITY
+  silence.resolve()
+  t.strictSame([await down.settleDoubts(), await silent.settleDoubts()], [0, 0])
+  silent.close()
+  t.ok(down.database > 0)
+  t.equal(down.database, silent.database)
+
+  statementsLeft = 0
+  const idle = await session.numbers({ query, onError: () => {} })
+  statementsLeft = Number.POSITIVE_INFINITY
+  await until('it opens in the background', async () => idle.database === down.database, {
+    timeoutMs: 60_000,
+  })
+  idle.close()
+
+  const misspelled = postgres.pool({ database: 'misspelled' })
+  await t.rejects(session.numbers(misspelled), { code: '3D000' }, 'waiting would not cure this')
+  await misspelled.end()
 })

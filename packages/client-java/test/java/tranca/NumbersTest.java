@@ -350,6 +350,27 @@ public final class NumbersTest {
   }
 
   @Test
+  public void aProgramStartsWhileItsDatabaseIsDown() throws Exception {
+    int[] ports = source.getPortNumbers();
+    try (java.net.ServerSocket free = new java.net.ServerSocket(0)) {
+      source.setPortNumbers(new int[] {free.getLocalPort()});
+    }
+    List<Exception> errors = new java.util.concurrent.CopyOnWriteArrayList<>();
+    try (Numbers drawing = tranca.numbers(source, errors::add); Numbers idle = tranca.numbers(source, error -> {})) {
+      assertEquals("08001", ((SQLException) errors.get(0)).getSQLState());
+      assertEquals("08001", assertThrows(SQLException.class, () -> drawing.transaction((own, draw) -> draw.next(INVOICES))).getSQLState());
+      assertEquals("database", assertThrows(TrancaException.class, drawing::settleDoubts).code());
+      source.setPortNumbers(ports);
+      assertEquals("000001", drawing.transaction(connection, this::post));
+      // Without a draw, only the attempts in the background open the table. The rule `patience` limits this wait.
+      while (idle.settler == null) Thread.sleep(20);
+      assertEquals(drawing.database(), idle.database());
+    }
+    source.setDatabaseName("misspelled");
+    assertEquals("3D000", assertThrows(SQLException.class, () -> tranca.numbers(source)).getSQLState());
+  }
+
+  @Test
   public void aTableThatCannotBeCreatedIsAClearError() {
     source.setCurrentSchema("missing");
     SQLException error = assertThrows(SQLException.class, () -> tranca.numbers(source));

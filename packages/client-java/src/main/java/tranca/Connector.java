@@ -103,7 +103,7 @@ public final class Connector implements AutoCloseable {
     return new Mutex(sessions, mutexes, name);
   }
 
-  /** As {@link Tranca#numbers(DataSource)}. It needs no cluster to open, and settles numbers until the connector is closed. */
+  /** As {@link Tranca#numbers(DataSource)}. It opens without the cluster or the database, and settles numbers until the connector is closed. */
   public Numbers numbers(DataSource source) throws SQLException {
     return numbers(source, Tranca::logSettling);
   }

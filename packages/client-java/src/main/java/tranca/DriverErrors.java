@@ -1,6 +1,8 @@
 package tranca;
 
+import java.net.SocketException;
 import java.sql.SQLException;
+import java.sql.SQLTransientConnectionException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -14,6 +16,8 @@ final class DriverErrors {
   private static final Pattern NO_TABLE = Pattern.compile("no such table|Invalid object name|ORA-00942");
   /** The drivers of SQLite agree only on the text. */
   private static final String DUPLICATE_KEY = "UNIQUE constraint failed";
+  /** The SQL states of a server that is down, starting or full. 08004, a refused sign-in, is not among them. */
+  private static final Pattern UNREACHABLE = Pattern.compile("08(?!004)...|57P0[123]|53300");
   private static final Pattern CREDENTIALS = Pattern.compile("(?i)(?<=//)\\S*@|(?<=jdbc:)\\S+|(password|pwd)\\s*=.*");
 
   private DriverErrors() {}
@@ -21,6 +25,14 @@ final class DriverErrors {
   /** Whether the database has answered that it takes no such write. It then has no row of it, and holds no lock. */
   static boolean isWriteRefused(Throwable error, Dialect dialect) {
     return layersOf(error).stream().anyMatch(one -> hasCode(one, dialect, "writeRefused") || NO_TABLE.matcher(messageOf(one)).find());
+  }
+
+  /** Whether the database is down or out of reach. A refused password or a missing database is not such an error. */
+  static boolean isUnreachable(SQLException error) {
+    // A pool reports its own time-out without a state if no attempt to connect has ended yet.
+    if (error instanceof SQLTransientConnectionException && error.getSQLState() == null) return true;
+    return layersOf(error).stream().anyMatch(one -> one instanceof SocketException
+        || one instanceof SQLException && UNREACHABLE.matcher(String.valueOf(((SQLException) one).getSQLState())).matches());
   }
 
   /** Whether InnoDB refuses a read because the table is younger than the snapshot. So that transaction has lasted. */

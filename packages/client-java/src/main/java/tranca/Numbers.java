@@ -94,8 +94,10 @@ public final class Numbers implements AutoCloseable {
     OWN
   }
 
-  final NumberTable table;
-  final Settler settler;
+  /** Null until the database has been reached, like {@link #settler}. */
+  volatile NumberTable table;
+  volatile Settler settler;
+  private final NumbersOpening opening;
   private final Caller session;
   private final DataSource pool;
   private final DataSource tracked;
@@ -104,14 +106,11 @@ public final class Numbers implements AutoCloseable {
     this.session = session;
     pool = Spring.poolOf(source);
     tracked = TrackedConnection.around(pool);
-    TableCheck check = new TableCheck(session);
-    List<Exception> errors = new ArrayList<>();
-    try (Connection connection = pool.getConnection()) {
-      table = check.openTable(connection, errors::add);
-    }
-    settler = new Settler(session, pool, table, check, onError);
-    errors.forEach(settler::log);
-    settler.start();
+    opening = new NumbersOpening(session, pool, onError, (opened, started) -> {
+      table = opened;
+      settler = started;
+    });
+    opening.begin();
   }
 
   /** The id of the database, as the cluster's list of numbers in doubt shows it. */
@@ -129,6 +128,7 @@ public final class Numbers implements AutoCloseable {
    */
   public <T, E extends Exception> T transaction(ConnectionWork<T, E> work) throws SQLException, E {
     if (ENTERED.contains(thisThread()) || Spring.holdsConnection(pool) || Spring.holdsConnection(tracked)) throw nested();
+    opening.open();
     NumberTransaction transaction = null;
     try (Connection connection = pool.getConnection()) {
       // Either the pool is set up that way, or the connection belongs to a transaction of a framework.
@@ -156,6 +156,7 @@ public final class Numbers implements AutoCloseable {
 
   /** The same on a connection that the application has taken. Autocommit is off meanwhile. */
   public <T, E extends Exception> T transaction(Connection connection, Work<T, E> work) throws SQLException, E {
+    opening.open();
     NumberTransaction transaction = new NumberTransaction(this, connection, false);
     try {
       return enter(transaction, connection, work);
@@ -257,20 +258,26 @@ public final class Numbers implements AutoCloseable {
 
   /** Settles the numbers of lost holders now, as a thread does every two seconds. Returns how many stay in doubt. */
   public int settleDoubts() {
+    try {
+      opening.open();
+    } catch (SQLException error) {
+      String why = DriverErrors.summaryOf(error);
+      throw (TrancaException) new TrancaException("database", "the table tranca_numbers cannot be opened: " + why).initCause(error);
+    }
     return settler.settleDoubts();
   }
 
   /** Ends the background work, for example before the pool closes. The end of the session does the same. */
   @Override
   public void close() {
-    ReportedCommit.finish(settler);
-    settler.stop();
+    opening.stop();
   }
 
   /** `reserved` gets each number that somebody must settle, also if its row was not written. */
   DrawnNumber draw(Connection connection, Owner owner, Sequence sequence, List<DrawnNumber> reserved, Form form)
       throws SQLException {
     if (connection.getAutoCommit()) throw new NotInTransactionException();
+    opening.open();
     settler.awaitReturns(sequence);
     for (int skips = 0; skips < SKIPS_MAX; skips++) {
       DrawnNumber number = reserve(connection, owner, sequence, 1, TTL_MS).get(0);
@@ -299,6 +306,7 @@ public final class Numbers implements AutoCloseable {
       throws SQLException {
     if (count < 0 || count > COUNT_MAX) throw Mistake.of("badCount", count);
     if (connection.getAutoCommit()) throw new NotInTransactionException();
+    opening.open();
     settler.awaitReturns(sequence);
     int sizeMax = table.dialect.has("useMany") ? BoundReservation.BLOCK_MAX : 1;
     long ttlMs = TTL_MS + TTL_EACH_MS * (count - 1);

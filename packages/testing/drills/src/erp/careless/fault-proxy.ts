@@ -27,9 +27,9 @@ export class FaultProxy {
     )
   }
 
-  static async open(database: { host: string; port: number }): Promise<FaultProxy> {
+  static async open(database: { host: string; port: number }, port = 0): Promise<FaultProxy> {
     const proxy = new FaultProxy(database)
-    await once(proxy.#server.listen(0, database.host), 'listening')
+    await once(proxy.#server.listen(port, database.host), 'listening')
     return proxy
   }
 
