@@ -82,6 +82,12 @@ export type { AcquireLeaseOptions, LockLease, LockLeaseOptions } from './locks/l
 export type { NameScope } from './locks/scoped-name.ts'
 export type { AcquireOptions, Permits, Semaphore } from './locks/semaphore.ts'
 export type { LeaseHolder, UserLease, UserLeaseOptions } from './locks/user-lease.ts'
+export {
+  type EverydayConnector,
+  type EverydayNumbers,
+  MemoryConnector,
+  type MemoryConnectorOptions,
+} from './memory/memory-connector.ts'
 export type { ChainOptions } from './numbers/chain.ts'
 export type {
   NumberInDoubt,

@@ -149,6 +149,7 @@ export const CONNECTOR = {
 } as const
 export const ADMIN = { ...CONNECTION, deadlineMs: 1, keepAliveMs: 1, onDenied: 1 } as const
 export const WATCH = { namespace: 1, kinds: 1, prefix: 1, fromRevision: 1, signal: 1 } as const
+export const MEMORY = { products: 1 } as const
 export const EMPTY_NAMESPACE = { products: 1, date: 1 } as const
 
 /**

@@ -1,13 +1,16 @@
 // Needs: postgres, curl
-// The pages "Connect an ERP" and "The table tranca_numbers", as a reader tries them.
+// The pages "Connect an ERP" and "The table tranca_numbers", as a reader tries them, and the contract of the calls that they teach.
 import { execFile, spawn } from 'node:child_process'
 import { once } from 'node:events'
+import { setTimeout as sleep } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
 import { promisify } from 'node:util'
+import { Connector, MemoryConnector } from '@tranca/client'
 import { openPlan } from '@tranca/dev-cluster'
 import { Postgres } from '@tranca/drills/postgres'
 import { type Manual, todaysManual, trySample } from '@tranca/tool/last-manual'
 import t, { type Test } from 'tap'
+import { testContract } from '../connector-contract.ts'
 
 t.setTimeout(600_000)
 
@@ -154,6 +157,29 @@ await trySample(t, 'savepoints', savepointsOf, async (t, example, isOld) => {
     { number: '000000002', order_id: 4 },
     { number: '000000003', order_id: 3 },
   ])
+})
+
+await t.test('a real member keeps the contract of the connector in memory', async (t) => {
+  const database = shared.postgres.pool({})
+  t.teardown(() => database.end())
+  let count = 0
+  await testContract(t, () => {
+    const tranca = new Connector({ addresses: shared.addresses, namespace: `contract${++count}` })
+    return { tranca, database, pass: sleep }
+  })
+
+  await t.test('the connector in memory commits and rolls back a real pool', async (t) => {
+    await database.query('CREATE TABLE receipt (number text, total int CHECK (total > 0))')
+    const numbers = await new MemoryConnector().numbers(database)
+    const store = (...totals: number[]) =>
+      numbers.transaction(async (connection, draw) => {
+        for (const total of totals)
+          await connection.query('INSERT INTO receipt VALUES ($1, $2)', [(await draw('receipt')).text, total])
+      })
+    await t.rejects(store(1, 0), { code: '23514' })
+    await store(2)
+    t.strictSame((await database.query('SELECT * FROM receipt')).rows, [{ number: '000000001', total: 2 }])
+  })
 })
 
 await t.test('both languages have the same examples', async (t) => {

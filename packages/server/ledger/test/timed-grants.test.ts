@@ -158,3 +158,42 @@ await t.test('seats are no sign that a production program is connected', async (
   for (const client of [a, b]) world.expire(client)
   t.strictSame([world.ledger.hasProductionSessions, world.used(1)], [false, 1])
 })
+
+await t.test("a program lists its own namespace's seats with their ends, page by page", async (t) => {
+  const { world, a } = shop({ quantity: 5 })
+  const other = world.open('other', { namespace: 'other' })
+  acquire(a, 'ana')
+  acquire(other, 'eva')
+  take(a, 1, { user: 'bia' })
+  acquire(a, 'caio')
+  world.pass(10_000)
+  acquire(a, 'ana')
+  const list = (more = {}) => world.read({ op: 'seat.list', session: a.session, limit: 1, ...more })
+  const [first, second] = [list(), list({ after: list().next })]
+  const shown = [first, second].flatMap(
+    ({ seats }) => seats as { user: string; sinceMs: number; endsMs: number }[],
+  )
+  t.strictSame(
+    shown.map(({ user, sinceMs, endsMs }) => [user, endsMs - sinceMs]),
+    [
+      ['ana', 70_000],
+      ['caio', 60_000],
+    ],
+  )
+  t.strictSame([second.next, list({ product: 2 }).seats], [undefined, []])
+})
+
+await t.test('free units leave out those in use and those that a rule reserves', async (t) => {
+  const free = ({ world, a }: ReturnType<typeof shop>) =>
+    world.read({ op: 'seat.free', session: a.session, product: 1 })
+  const counted = shop({ quantity: 5 })
+  acquire(counted.a, 'ana')
+  t.strictSame(free(counted), { units: 4 })
+  granted(
+    rules(counted.a, 1, [
+      { kind: 'reserve', product: 1, subject: { type: 'user', value: 'boss' }, amount: 1 },
+    ]),
+  )
+  t.strictSame(free(counted), { units: 3 })
+  t.strictSame(free(shop({ nature: 'enabling', quantity: 1 })), {})
+})
