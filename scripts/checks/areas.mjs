@@ -66,6 +66,7 @@ export const areas = {
     ),
     'docs/frameworks.md',
   ],
+  nextjs: [...packages('client/src client/test/nextjs client/test/cluster/nextjs.ts'), 'docs/nextjs.md'],
   odoo: [...packages('client-python distribution/src/odoo.ts'), ...drills('erp/odoo erp/rig')],
   interrupted: packages('cli/src/machine cli/test/interrupted.test.ts'),
   'long-lists': packages('monitor'),

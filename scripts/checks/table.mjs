@@ -332,6 +332,7 @@ const ofReleases = [
     needs: ['drills', 'tryton'],
   },
   { name: 'vendure', full: 'npm run -s test:vendure', alone: true, needs: ['databases'] },
+  { name: 'nextjs', full: 'npm run -s test:nextjs', alone: true, needs: ['databases'] },
   { name: 'odoo', full: drill('odoo'), ...realMembers, needs: ['drills', 'odoo'] },
   {
     name: 'interrupted',

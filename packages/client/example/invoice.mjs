@@ -19,15 +19,16 @@ const numbers = await tranca.numbers(db)
 const seat = tranca.seat(4000, { user: 'maria', group: 'sales' })
 await seat.acquire(30 * 60_000)
 
-// A lock: every other request for this order waits, on any server.
-await tranca.withLock('order/4711', async () => {
-  // A number: it is committed together with its invoice.
-  await numbers.transaction(async (tx, draw) => {
+// A number: it is committed together with its invoice.
+const invoice = () =>
+  numbers.transaction(async (tx, draw) => {
     const number = await draw('invoice')
     await tx('invoice').insert({ number: number.text })
     console.log('invoice', number.text)
   })
-})
+
+// A lock: every other request for this order waits, on any server, for up to 5 seconds.
+await tranca.withLock('order/4711', invoice, { waitMs: 5_000 })
 
 await tranca.close()
 await db.destroy()
