@@ -1,10 +1,12 @@
 // The actions of the shop's users. All state is in PostgreSQL and in Tranca, so any server can answer any request.
 import { randomUUID } from 'node:crypto'
-import { type Connector, type Numbers, RefusedError } from '@tranca/client'
+import { type Connector, isTrancaError, type Numbers, RefusedError } from '@tranca/client'
 import type pg from 'pg'
 
 /** The time after a user's last request at which both the sign-in and its license seat end. */
 const IDLE_MS = 30 * 60_000
+/** How long a request waits for a lock. Without a limit, requests would pile up behind the lock of a crashed server. */
+const waitMs = Number(process.env.LOCK_WAIT_MS ?? 5_000)
 
 /** An expected refusal of a request, with the HTTP status of the response. */
 export class Refusal extends Error {
@@ -81,9 +83,13 @@ export class Shop {
       if (rows.length === 0) throw new Refusal(404, `You have no order ${order}.`)
       const { product, number } = rows[0]
       // Every request locks the order before the product, so no two requests can deadlock.
-      return number ?? this.#tranca.withLock(`product/${product}`, () => this.#sell(order, product))
+      return (
+        number ?? this.#tranca.withLock(`product/${product}`, () => this.#sell(order, product), { waitMs })
+      )
     }
-    return this.#tranca.withLock(`order/${order}`, invoiceOnce, { user })
+    return this.#tranca.withLock(`order/${order}`, invoiceOnce, { user, waitMs }).catch((error) => {
+      throw isTrancaError(error, 'timeout') ? new Refusal(409, 'The order is busy. Please try again.') : error
+    })
   }
 
   /** Stores an invoice, and returns its number. The caller must hold the locks of the order and of the product. */

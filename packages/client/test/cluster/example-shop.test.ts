@@ -5,7 +5,7 @@ import { execFile } from 'node:child_process'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
-import { openAdmin } from '@tranca/client'
+import { Connector, openAdmin } from '@tranca/client'
 import { startDevCluster } from '@tranca/dev-cluster'
 import { Postgres } from '@tranca/drills/postgres'
 import { formatKeyFile, generateKeyPair, signKey } from '@tranca/license-key'
@@ -44,7 +44,9 @@ t.teardown(() => admin.close())
 const products = [{ ...fullProduct(USERS), consumerKey: ['user', 'group'] as const }]
 const file = formatKeyFile(signKey(exampleLicense({ products }), vendor.privateKeyPem))
 await admin.request({ op: 'key.install', file })
-const servers = new ShopServers({ ...postgres.env, TRANCA_ADDRESSES: cluster.addresses.join() })
+const shopEnv = { ...postgres.env, TRANCA_ADDRESSES: cluster.addresses.join() }
+// All users ask for a few products at once, so the length of their waits depends on the machine.
+const servers = new ShopServers({ ...shopEnv, LOCK_WAIT_MS: '600000' })
 t.teardown(() => servers.kill())
 await servers.start()
 
@@ -145,6 +147,17 @@ await t.test('the calls of the README print what it says', async (t) => {
   const shown = [...script.matchAll(/# (.*)$/gm)].map(([, line]) => line)
   t.strictSame(stdout.trimEnd().split('\n'), shown)
   answered.set(1, shown[0]!)
+})
+
+await t.test('a request that has waited too long for a lock gets 409', async (t) => {
+  const impatient = new ShopServers({ ...shopEnv, LOCK_WAIT_MS: '50' })
+  t.teardown(() => impatient.kill())
+  await impatient.start()
+  await using rival = new Connector({ addresses: cluster.addresses, namespace: 'production' })
+  const token = textOf(await impatient.post(0, '/sign-in?user=impatient'))
+  const reply = await rival.withLock('order/1', () => impatient.post(0, '/invoice?order=1', token))
+  t.match(reply, { status: 409, text: /busy/ })
+  textOf(await impatient.post(0, '/sign-out', token))
 })
 
 await t.test('200 users take all units, and the next user gets a ticket', async (t) => {
