@@ -98,7 +98,7 @@ internal static class Mistakes
         using (var early = await tranca.NumbersAsync(() => new OdbcConnection(present), error => isLogged = true))
         {
             Func<Task> draw = () => early.TransactionAsync((transaction, _) => early.DrawAsync(transaction, "early"));
-            var whileDown = await CodeAsync(draw);
+            var whileDown = (await Task.WhenAny(draw())).Exception?.InnerException.GetType().Name;
             present = settings;
             Console.WriteLine("down at the start: " + isLogged + " " + whileDown + " " + await CodeAsync(draw));
         }
