@@ -161,7 +161,9 @@ for (const [engine, server] of Object.entries({ postgresql: postgres, mariadb })
         const { tranca, address, sequence, settled } = await openErp(t, server, cluster)
         const [port] = await freePorts(1)
         const patience = name === 'Prisma' && server === mariadb && { acquireTimeout: TIMEOUT_MS }
-        const { numbers, raw, close } = await open(tranca, { ...address, port, ...patience })
+        // During its back-off, postgres.js repeats its last error without trying to connect.
+        const eagerness = name.endsWith('postgres.js') && { backoff: 0 }
+        const { numbers, raw, close } = await open(tranca, { ...address, port, ...patience, ...eagerness })
         t.teardown(close)
         t.teardown(() => numbers.close())
         const store = () =>
