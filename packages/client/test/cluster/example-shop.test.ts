@@ -6,7 +6,7 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { promisify } from 'node:util'
-import { openAdmin } from '@tranca/client'
+import { Connector, openAdmin } from '@tranca/client'
 import { startDevCluster } from '@tranca/dev-cluster'
 import { Postgres } from '@tranca/drills/postgres'
 import { formatKeyFile, generateKeyPair, signKey } from '@tranca/license-key'
@@ -60,15 +60,19 @@ await promisify(execFile)(process.execPath, [
   '--role',
   'client',
 ])
-const servers = new ShopServers(
-  ['app', 'web-2'].map((name) => ({
-    ...postgres.env,
-    TRANCA_ADDRESSES: cluster.addresses.join(),
-    TRANCA_CA: cluster.tls!.ca,
-    TRANCA_CERT: join(certs, 'clients', `${name}.crt`),
-    TRANCA_KEY: join(certs, 'clients', `${name}.key`),
-  })),
-)
+const serversWith = (LOCK_WAIT_MS: string) =>
+  new ShopServers(
+    ['app', 'web-2'].map((name) => ({
+      ...postgres.env,
+      LOCK_WAIT_MS,
+      TRANCA_ADDRESSES: cluster.addresses.join(),
+      TRANCA_CA: cluster.tls!.ca,
+      TRANCA_CERT: join(certs, 'clients', `${name}.crt`),
+      TRANCA_KEY: join(certs, 'clients', `${name}.key`),
+    })),
+  )
+// All users ask for a few products at once, so the length of their waits depends on the machine.
+const servers = serversWith('600000')
 t.teardown(() => servers.kill())
 await servers.start()
 
@@ -169,6 +173,21 @@ await t.test('the calls of the README print what it says', async (t) => {
   const shown = [...script.matchAll(/# (.*)$/gm)].map(([, line]) => line)
   t.strictSame(stdout.trimEnd().split('\n'), shown)
   answered.set(1, shown[0]!)
+})
+
+await t.test('a request that has waited too long for a lock gets 409', async (t) => {
+  const impatient = serversWith('50')
+  t.teardown(() => impatient.kill())
+  await impatient.start()
+  await using rival = new Connector({
+    addresses: cluster.addresses,
+    namespace: 'production',
+    ...cluster.network,
+  })
+  const token = textOf(await impatient.post(0, '/sign-in?user=impatient'))
+  const reply = await rival.withLock('order/1', () => impatient.post(0, '/invoice?order=1', token))
+  t.match(reply, { status: 409, text: /busy/ })
+  textOf(await impatient.post(0, '/sign-out', token))
 })
 
 await t.test('200 users take all units, and the next user gets a ticket', async (t) => {
