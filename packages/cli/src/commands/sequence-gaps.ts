@@ -21,7 +21,8 @@ import type { Command } from 'commander'
 import { type Kit, leaf } from '../command-kit.ts'
 import type { Context } from '../context.ts'
 import { formatMoment } from '../durations.ts'
-import { complaint, usage } from '../errors.ts'
+import { complaint, Exit, usage } from '../errors.ts'
+import { exitCodes } from '../exit-codes.ts'
 import { warnGiven } from '../given-options.ts'
 import { wholeNumber } from '../numbers.ts'
 import { rowLimit, warnOfMore } from '../pages.ts'
@@ -340,9 +341,11 @@ async function exportDeclarations(
     out.warn('gaps.withheld', {
       text: context.texts.phrase(settlementText({ ...gap, code: `withheld.${gap.withheld!}` })),
     })
-  if (withheld.some((gap) => gap.withheld !== 'exempt')) out.warn('gaps.settleFirst', { name, namespace })
+  const isUnsettled = withheld.some((gap) => gap.withheld !== 'exempt')
+  if (isUnsettled) out.warn('gaps.settleFirst', { name, namespace })
   const declarations = declarationsOf(due, issuer, { max, reason: options.reason })
   if (declarations.length === 0) {
+    if (isUnsettled) throw new Exit(exitCodes.refused)
     if (withheld.length === 0) out.say('say.nothingToDeclare', { name })
     return
   }

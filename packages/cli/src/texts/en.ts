@@ -146,7 +146,7 @@ export const en = {
   'option.homologation': 'for the test environment of the tax authority',
   'option.declaredMax': 'most numbers in one declaration',
   'option.again': 'also what was exported before and not filed yet',
-  'option.lost': 'also numbers that a restore lost, and that nobody uses',
+  'option.lost': 'also numbers that a jump or a restore has skipped, if no document has them',
   'option.outFolder': 'folder for the files',
   'option.filingState':
     'exported, filed, accepted, rejected, reopened, or used (the numbers are in use: nothing to declare)',

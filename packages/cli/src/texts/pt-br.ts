@@ -147,7 +147,7 @@ export const ptBr: Readonly<Record<TextKey, string>> = {
   'option.homologation': 'para o ambiente de homologação da SEFAZ',
   'option.declaredMax': 'máximo de números em uma inutilização',
   'option.again': 'também o que já foi exportado e ainda não foi transmitido',
-  'option.lost': 'também os números perdidos em uma restauração e que ninguém usa',
+  'option.lost': 'também os números pulados por um salto ou uma restauração, se nenhum documento os tem',
   'option.outFolder': 'pasta para os arquivos',
   'option.filingState':
     'exported (exportada), filed (transmitida), accepted (aceita), rejected (rejeitada), reopened (reaberta) ou used (números em uso: nada a declarar)',

@@ -149,6 +149,8 @@ await t.test('only the number without a document is declared', async (t) => {
   t.match(withheld, [{ 'pt-BR': /^nf\/0101: não é possível inutilizar 0000004, .*achou um documento/ }])
   const offered = (withheld: string) => openRows([], [], [{ ...gap, withheld }], 0).map(({ kind }) => kind)
   t.strictSame(['document', 'held', 'unknown'].map(offered), [['planned'], [], []], 'none is offered')
+  const jump = { ...gap, kind: 'jump', withheld: 'unknown', mustFile: true }
+  t.has(openRows([], [], [jump], 0), [{ kind: 'planned', code: 'withheld.unknown' }])
   await compare([1, 2, 3, 5, 6])
   const { 0: file, 1: second } = (await keyUser('declarations', body)).files
   t.match(file.xml, '<nNFIni>4</nNFIni><nNFFin>4</nNFFin><xJust>Numeração não utilizada ')

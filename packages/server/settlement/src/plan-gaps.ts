@@ -75,7 +75,11 @@ export function planGaps(
   if (unused.length > 0) draft.relyOnList(view.lines('noDocument', unused))
   // The numbers of an earlier jump are gaps already, so the plan can go on without an answer about them.
   const taken = [...used, ...rows, ...view.faults('voided')]
-  const jumped = clipped(without(listedJumps(view, jumps), taken, digits), coverage)
+  const undecided = clipped(without(listedJumps(view, jumps), taken, digits), coverage)
+  // The ERP has stored these invoices, and the tax authority may still authorize them.
+  const unanswered = view.numbersWith(({ finding }) => finding === 'unanswered')
+  draft.open.push(...view.summary('unknownUse', overlap(undecided, unanswered, digits)))
+  const jumped = without(undecided, unanswered, digits)
   const isJumpUnused =
     jumped.length > 0 &&
     draft.ask({ code: 'complete', about: view.lines('noDocument', jumped), isOptional: true })
@@ -96,11 +100,12 @@ function skippedBy(draft: Draft, view: CounterView, { skipped }: Move): readonly
 }
 
 /**
- * Returns those of the undecided `jumps` that the document list reaches into, if nobody has said whether the sequence
- * needs declarations. The records into which one jump was split have the same session and date.
+ * Returns those of the undecided `jumps` that a complete document list makes gaps to declare. If nobody has said whether the
+ * sequence needs declarations, they are those that the list reaches into. The records into which one jump was split have the same session and date.
  */
 function listedJumps(view: CounterView, jumps: readonly Gap[]): Gap[] {
-  if (jumps.length === 0 || view.facts.mustFile !== undefined) return []
+  if (jumps.length === 0 || view.facts.mustFile === false) return []
+  if (view.facts.mustFile) return [...jumps]
   const jumpOf = ({ session, wallMs }: Gap) => `${session} ${wallMs}`
   const listed = new Set(view.facts.gaps.filter((gap) => view.inList([gap]).length > 0).map(jumpOf))
   return jumps.filter((gap) => listed.has(jumpOf(gap)))

@@ -59,6 +59,9 @@ await t.test('a column that may change the result stops the run, until a person 
     ['Cliente', '1;Ana|;NOTAS INUTILIZADAS|2;Bia'],
     ['Data de inutilização', '1;|2;05/01/2027'],
     ['Protocolo', '1;135260000000001|2;'],
+    ['Emissão', '1;05/01/2027|2;'],
+    ['Cliente', '1;Ana|2;NÚMERO NÃO UTILIZADO'],
+    ['Razão Social', '1;A|2;A|3;A|4;A|5;A|6;B|7;B|8;A|9;A|10;A'],
   ] as const) {
     const file = table(`Numero;${title}`, rows)
     await t.rejects(read(file), { message: `: ${title} (` }, file)
@@ -80,7 +83,10 @@ await t.test('a column that would change nothing stops nothing', async (t) => {
       '1;100;2026-01-01;A|2;250;2026-01-01;B|2;55;2026-01-02;C|90;65;2026-01-03;D',
     ),
     table('number;a;b', '1;R$ 1.000,50;05/01/2027 10:00|2;7,00;06/01/2027 09:00|90;7,00;07/01/2027 11:00'),
-    table('number;a;b;c;Emissão', '1;2027/01/05;5-jan-27;Jan 5, 2027;46392|2;2027/01/06;6-jan-27;Jan 6, 2027;46393'),
+    table(
+      'number;a;b;c;Emissão',
+      '1;2027/01/05;5-jan-27;Jan 5, 2027;46392|2;2027/01/06;6-jan-27;Jan 6, 2027;46393',
+    ),
     table('number;UF', '1;SP|2;RJ|3;SP|3;RJ|50;SP|51;RJ'),
     table('Numero;Serie Docto.', '1;1|2;001'),
     table('Numero;Filial;Serie Docto.', '1;01;1|1;02;2'),
@@ -268,6 +274,24 @@ await t.test('a branch may have its name, and groups may have headings and foote
   t.equal(await rowsOf(table('Filial: Todas', 'Numero;Valor|7;5')), '7')
   t.equal(await rowsOf(table('Cliente;Numero', 'Obs:;7|Ref: a;8')), '7 8')
   await t.rejects(read(table('Numero;Valor', '7;5|ERROR: canceled')), /line 3/)
+})
+
+await t.test('a heading needs no colon, and groups that only their totals name are refused', async (t) => {
+  const headed = table('Cliente;NF', 'SÉRIE 1;|a;1|a;2|SÉRIE 2|b;3')
+  await t.rejects(read(headed), /choose one with --series/)
+  t.equal(await rowsOf(headed, { series: '1' }), '1/1 2/1')
+  for (const [word, role] of [
+    ['série', 'series'],
+    ['filial', 'branch'],
+  ]) {
+    const file = table('Cliente;NF', `a;1|Total da ${word} 1;|b;2|Total da ${word} 2;`)
+    await t.rejects(read(file), { message: `only the lines of totals name the ${role} (1, 2)` })
+    t.equal(await rowsOf(file, { columns: { [role!]: '' } }), '1 2')
+  }
+  t.equal(
+    await rowsOf(table('Cliente;NF', 'Loja Azul;1|Total da filial: 1;|b;2|b;3|Total da filial: 2;')),
+    '1 2 3',
+  )
 })
 
 await t.test('items are joined only by evidence, and a double number stays', async (t) => {

@@ -96,10 +96,25 @@ t.test('a document in a jump is a difference, and withholds only its own gap', a
     t.strictSame(offered(erp), ['3-5 document', '6 declared'])
     t.throws(exportAll(erp), WITHHELD)
     t.strictSame((await erp.settle(rows(list))).done, ['used nf 4-5'])
-    t.strictSame([offered(erp), await proof(erp, list)], [['3 jump', '6 declared'], []])
+    t.strictSame([offered(erp), await proof(erp, list)], [['3 unknown', '6 declared'], []])
     t.strictSame((await erp.settle(rows(list), SURE)).done, ['gap nf 3-3'])
   }
 })
+
+t.test(
+  'a jump is withheld until a complete list lacks its numbers, and keeps its unanswered invoices',
+  async (t) => {
+    for (const mustFile of [undefined, true]) {
+      const erp = company((one) => jump(one, 6))
+      erp.post('nf')
+      if (mustFile) erp.send({ op: 'sequence.configure', name: 'nf', mustFile })
+      t.strictSame(offered(erp), ['3-6 unknown'])
+      const { done, left } = await erp.settle(rows('1-2 3:unanswered 4:rejected 7'), SURE)
+      t.strictSame([done, left], [['gap nf 4-6'], ['unknownUse nf 3-3']])
+      t.strictSame(offered(erp), ['3 unknown', '4-6 declared'])
+    }
+  },
+)
 
 t.test('a gap is withheld until its numbers are compared again, and not for other differences', async (t) => {
   const erp = company(inGap())

@@ -108,7 +108,8 @@ export function withholding(
   if (sequences.isHeldOrClaimed(counter)) return { withheld: 'held' }
   if (isOnDocument(sequences, counter, gap)) return { withheld: 'document' }
   if (!mustFile) return { withheld: 'exempt' }
-  return gap.kind === 'lost' && gap.filing === undefined ? { withheld: 'unknown' } : {}
+  const isSkipped = gap.kind === 'lost' || gap.kind === 'jump'
+  return isSkipped && gap.filing === undefined ? { withheld: 'unknown' } : {}
 }
 
 export interface Unfiled {

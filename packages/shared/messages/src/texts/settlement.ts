@@ -98,7 +98,7 @@ const { say } = catalog(
     'withheld.document':
       '{counter}: {numbers} cannot be declared, because the last comparison found a document in this gap. First correct the numbers with the same documents.',
     'withheld.unknown':
-      '{counter}: {numbers} cannot be declared, because a restore lost these numbers, and documents may have them. First correct the numbers with all documents since the backup.',
+      '{counter}: {numbers} cannot be declared, because a jump or a restore has skipped these numbers, and documents may have them. First correct the numbers with a complete list of the documents.',
     'withheld.exempt':
       '{counter}: {numbers} needs no declaration, because the sequence is fast, or is configured not to declare its gaps.',
 
@@ -254,7 +254,7 @@ const { say } = catalog(
     'withheld.document':
       '{counter}: não é possível inutilizar {numbers}, porque a última comparação achou um documento nesta lacuna. Antes, acerte os números com os mesmos documentos.',
     'withheld.unknown':
-      '{counter}: não é possível inutilizar {numbers}, porque uma restauração perdeu esses números, e pode haver documentos com eles. Antes, acerte os números com todos os documentos desde o backup.',
+      '{counter}: não é possível inutilizar {numbers}, porque um salto ou uma restauração pulou esses números, e pode haver documentos com eles. Antes, acerte os números com uma lista completa dos documentos.',
     'withheld.exempt':
       '{counter}: não é preciso inutilizar {numbers}, porque a sequência é rápida ou está configurada para não declarar lacunas.',
 

@@ -18,7 +18,7 @@ import {
 
 const withheld = optional(
   oneOf('held', 'document', 'unknown', 'exempt'),
-  'Why the numbers must not be declared now. `held`: their counter is held. `document`: the last comparison found a document with one of them. `unknown`: a restore lost them, and documents may have them. `exempt`: the sequence needs no declarations.',
+  'Why the numbers must not be declared now. `held`: their counter is held. `document`: the last comparison found a document with one of them. `unknown`: a jump or a restore has skipped them, and documents may have them. `exempt`: the sequence needs no declarations.',
 )
 
 const gap = struct({

@@ -17,12 +17,17 @@ const HARMLESS_TITLE = words(
 )
 /** Titles that are harmless in most reports, but may also describe the issuer. The document numbers decide then. */
 const LIKELY_HARMLESS_TITLE = words(
-  'nome|name|razao|uf|cidade|municipio|city|bairro|cep|cfop|natureza|pagamento|pagto|payment|parcela|frete|pedido|order|produto|product|numero|number|nota|invoice|documento',
+  'nome|name|razao|tpemis|de emissao|uf|cidade|municipio|city|bairro|cep|cfop|natureza|pagamento|pagto|payment|parcela|frete|pedido|order|produto|product|numero|number|nota|invoice|documento',
 )
+/** Titles of a name that may be the issuer's. That is likely if few names share many rows. */
+const NAME_TITLE = words('nome|name|razao')
+const ISSUERS_MAX = 3
+const ROWS_OF_ISSUER_MIN = 5
 /** Titles of a date or a number that only a rejected or voided number has. */
 const UNUSED_TITLE = /inutiliz|rejei|reject|void/
-/** Titles of a date or a number that only an authorized invoice has. */
-const AUTHORIZED_TITLE = /autoriz|authori[sz]|protocol|^nprot$/
+/** Titles of a date or a number that every authorized invoice has, and that other rows may lack. */
+const AUTHORIZED_TITLE =
+  /autoriz|authori[sz]|protocol|^(?:nprot|data|date|(?:(?:data|dt\.?) (?:de )?)?emissao)$/
 /** Matches a cell that begins with a date or a time, such as `05/01/2027`, `5-jan-27`, `Jan 5, 2027` or `10:20`. */
 const DATE =
   /^(?:\d{1,4}[-/.]\d{1,2}[-/.]\d{1,4}|\d{1,2}[-/ ](?:de )?\p{L}{3,9}\.?[-/ ](?:de )?\d{2,4}|\p{L}{3,9}\.? \d{1,2}, \d{4}|\d{1,2}:\d\d(?::\d\d)?)(?![\d/-])/u
@@ -72,6 +77,12 @@ export function doubtAbout(
   if (likely !== undefined && likely !== 'item') return table.stateOf(likely) === 'none' ? undefined : role
   if (column.hasKeys) return role
   if (HARMLESS_TITLE.test(title) || filled.every((value) => AMOUNT.test(value))) return undefined
+  if (
+    NAME_TITLE.test(title) &&
+    filled.length <= ISSUERS_MAX &&
+    filled.length * ROWS_OF_ISSUER_MIN <= table.rows
+  )
+    return role
   const isVaried =
     filled.length > CODES_MAX || (filled.length > DISTINCT_MIN && filled.length * 2 > table.rows)
   if (isVaried || likely === 'item' || LIKELY_HARMLESS_TITLE.test(title))

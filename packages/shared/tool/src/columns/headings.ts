@@ -1,6 +1,6 @@
 import { FAILURE, unquoted } from '../query-lines.ts'
 import { plainTitle } from '../read-table.ts'
-import { REPORT_NUMBER, TITLES } from './roles.ts'
+import { REPORT_NUMBER, type Role, TITLES } from './roles.ts'
 
 /** The group headings that apply to a row of a report, as a map from label to value, such as `Filial:` to `0101`. */
 export type HeadingValues = ReadonlyMap<string, string>
@@ -10,6 +10,12 @@ const LABEL = /^(\p{Lu}[\p{L} .º°/-]{0,40}?) ?:\s*(.*)$/u
 const NEXT_LABEL = /(?<=:.*\S)\s+(?=\p{Lu}[\p{L}.]+ ?:)/u
 const COUNT =
   /^(?:(?:sub-? ?)?tota(?:l|is)|soma|sum|quantidade|qtde?|count|number of|(?:numero|n[º°]) de)(?![a-z])/
+/** A heading without a colon, such as `SÉRIE 2`. It counts only if it stands alone in its line. */
+const BARE_LABEL =
+  /^[-*= ]*(s[ée]rie|series|modelo?|filial|branch|empresa|emitente|estabelecimento|loja) +([^\s:].*?)[-*= ]*$/iu
+/** A total that names its group, such as `Total da série 2`. */
+const GROUP_TOTAL =
+  /^(?:sub-? ?)?total\b.*?\b(serie|model|filial|branch|empresa|emitente|estabelecimento|loja)[so]?\b:? *(\w.*)$/
 const CELL_LENGTH_MAX = 200
 const LABELS_MAX = 20
 
@@ -23,12 +29,16 @@ export class Headings {
    */
   readonly above = new Map<string, string>()
 
+  /** The first two different groups that lines of totals name, for each role. */
+  readonly totals = new Map<Role, Set<string>>()
+
   readAbove(cells: readonly string[]): void {
     for (const [label, value] of labelsIn(cells) ?? []) this.above.set(label, value)
   }
 
   /** Classifies a line below the titles, and remembers it if it is a heading. Returns undefined for an ordinary row. */
   read(cells: readonly string[], numberAt: number): 'heading' | 'footer' | undefined {
+    this.#noteTotal(cells)
     const labels = labelsIn(cells)
     if (labels === undefined) return undefined
     const first = plainTitle(labels[0]![0].slice(0, -1))
@@ -43,6 +53,19 @@ export class Headings {
     this.current = next
     return 'heading'
   }
+
+  #noteTotal(cells: readonly string[]): void {
+    const first = unquoted(cells.find((cell) => cell.trim() !== '') ?? '')
+    const [, word, group] = (/^(?:sub|total)/i.test(first) && GROUP_TOTAL.exec(plainTitle(first))) || []
+    if (group === undefined) return
+    const groups = this.totals.getOrInsert(
+      word === 'serie' ? 'series' : word === 'model' ? word : 'branch',
+      new Set(),
+    )
+    // What follows a colon is usually the sum, and no part of the group's name.
+    const name = group.split(':')[0]!
+    if (groups.size < 2 && !first.includes(`: ${name}`)) groups.add(name)
+  }
 }
 
 /**
@@ -51,6 +74,9 @@ export class Headings {
  */
 function labelsIn(cells: readonly string[]): [string, string][] | undefined {
   const first = cells.find((cell) => cell.trim() !== '')
+  const bare = first !== undefined && /^\W*\p{L}/u.test(first) ? BARE_LABEL.exec(unquoted(first)) : null
+  if (bare !== null && cells.every((cell) => cell === first || unquoted(cell) === ''))
+    return [[`${bare[1]}:`, bare[2]!]]
   if (!first?.includes(':') || FAILURE.test(first.trim())) return undefined
   if (cells.some((cell) => cell.length > CELL_LENGTH_MAX)) return undefined
   const labels: [string, string][] = []

@@ -34,6 +34,7 @@ export async function askAboutDoubts(
   if (at === doubts.length) return { ignored: doubts.map(({ title }) => title) }
   const title = doubts[at ?? -1]?.title
   if (title === undefined) return undefined
+  if (doubts[at!]!.role === 'status') return { columns: { status: title } }
   const picked = await ask?.(
     say('roleQuestion', { title: excerpt(title) }),
     roles.map((role) => say(role)),
@@ -45,10 +46,10 @@ export async function askAboutDoubts(
 /** Names the columns in doubt, and the options that answer for each of them. */
 export function doubtRefusal(doubts: readonly ColumnDoubt[]): SentenceError {
   const option = (flag: string, title: string) => say('option', { flag, title: excerpt(title) })
-  const { title, role = 'status' } = doubts[0]!
+  const likely = doubts.flatMap(({ title, role }) => (role === undefined ? [] : option(flagOf(role), title)))
   return refusal('doubtAdvice', {
     columns: doubts.map(describeColumn),
-    use: option(flagOf(role), title),
+    use: likely.length > 0 ? likely : say('anyRole'),
     // A column whose title or values suggest a role is left out of the options to copy, unless it is the only kind.
     ignore: (doubts.some((one) => one.role === undefined)
       ? doubts.filter((one) => one.role === undefined)

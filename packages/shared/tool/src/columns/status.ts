@@ -27,8 +27,9 @@ const WORDS: readonly (readonly [WordState, RegExp])[] = [
 ]
 /** Words that show a column to be about the tax authority. */
 const FISCAL = /autoriz|authori[sz]ed|deneg|inutiliz/
-/** Matches a cell that speaks of a rejection or a voiding, whatever else it says. */
-export const UNUSED_NUMBER = /rejei[tçc]|inutiliz|\b(?:rejected|voided)\b/i
+/** Matches a cell that speaks of a rejection, a voiding or a missing number, whatever else it says. */
+export const UNUSED_NUMBER =
+  /rejei[tçc]|inutiliz|n[ãa]o (?:utiliz|usad)|faltante|\b(?:rejected|voided|unused|not used|missing)\b/i
 /** Matches a title that says "status", and at most that it is the invoice's. `Status do pagamento` does not match. */
 const STATUS_TITLE =
   /^(?:(?:status|situacao|sit|cstat|retorno|state|sefaz|cod|codigo|d[aeo]|na|nota|fiscal|nfc?(?:-?e)?|ct-?e|doc|documento|invoice)(?:[ _.]+|$))+$/

@@ -155,6 +155,19 @@ export class Table {
     return warnings
   }
 
+  /**
+   * Refuses a report in which only the lines of totals tell the rows of two series, models or branches apart.
+   *
+   * @throws SentenceError
+   */
+  checkTotals(totals: ReadonlyMap<Role, ReadonlySet<string>>): void {
+    for (const [role, groups] of totals) {
+      const roles = role === 'branch' ? (['branch', 'company', 'issuer'] as const) : [role]
+      if (groups.size > 1 && roles.every((one) => this.#stateOf(one) === 'open'))
+        throw refusal('onlyTotals', { role: say(role), groups: [...groups].map(excerpt), flag: flagOf(role) })
+    }
+  }
+
   #take({ columns = {}, ignored = [] }: ColumnAnswer): void {
     // If the person gives a column a new role, such as branch instead of company, the column loses its previous role.
     const moved = ROLES.filter((role) => {

@@ -59,6 +59,7 @@ export class Tables {
       opened = await this.#open(label, output, first)
       yield await opened.table.rows.from(opened.layout.cellsOf(first))
     }
+    opened?.table.checkTotals(output.headings.totals)
     return { output, table: opened?.table }
   }
 

@@ -17,10 +17,11 @@ const sentences = catalog(
     doubtQuestion:
       'These columns are not read. Does one of them hold the status at the tax authority, the series, the model, the issuer or the branch?',
     noneMatters: 'None of them does',
+    anyRole: '--status-column, --series-column, --model-column, --issuer-column or --branch-column',
     roleQuestion: 'What does the column "{title}" hold?',
     option: '{flag} {title:arg}',
     doubtAdvice:
-      'these columns are not read, but one may hold the status at the tax authority, the series, the model, the issuer or the branch: {columns:clauses}. Name such a column, as in {use}. For columns that hold none of these, say {ignore:words}',
+      'these columns are not read, but one may hold the status at the tax authority, the series, the model, the issuer or the branch: {columns:clauses}. Name such a column with {use}, and remove rows that are no invoices. For each column that does not matter, add an option such as {ignore:words}',
     uncounted:
       'no counter of this sequence has a {role}, so {flag} cannot apply. To compare the rows of one {role}, say --issuer-column {title:arg}, and give its value with --cnpj',
     mixed:
@@ -28,6 +29,8 @@ const sentences = catalog(
     whichValue:
       'The column "{title}" has more than one {role}. Which one does the sequence {name} number? The other rows are left out.',
     shared: 'All of them: they share one numbering',
+    onlyTotals:
+      'only the lines of totals name the {role} ({groups}): make the report with a column for it, or for one {role} only. If all share one numbering, say {flag} none',
     noneOf: 'no row has the {role} {value} in the column "{title}"',
     emptyCell: 'line {line} has an empty cell in the column "{title}"',
     emptyAdvice:
@@ -80,10 +83,11 @@ const sentences = catalog(
     doubtQuestion:
       'Estas colunas não são lidas. Alguma delas indica a situação na SEFAZ, a série, o modelo, o emitente ou a filial?',
     noneMatters: 'Nenhuma delas',
+    anyRole: '--status-column, --series-column, --model-column, --issuer-column ou --branch-column',
     roleQuestion: 'O que a coluna "{title}" indica?',
     option: '{flag} {title:arg}',
     doubtAdvice:
-      'estas colunas não são lidas, mas alguma pode indicar a situação na SEFAZ, a série, o modelo, o emitente ou a filial: {columns:clauses}. Informe tal coluna, como em {use}. Para as colunas que não indicam nada disso, informe {ignore:words}',
+      'estas colunas não são lidas, mas alguma pode indicar a situação na SEFAZ, a série, o modelo, o emitente ou a filial: {columns:clauses}. Informe tal coluna com {use}, e tire as linhas que não são notas. Para cada coluna que não importa, acrescente uma opção como {ignore:words}',
     uncounted:
       'nenhum contador desta sequência tem {role}, então {flag} não se aplica. Para comparar as linhas de uma só {role}, informe --issuer-column {title:arg} e dê o valor dela com --cnpj',
     mixed:
@@ -91,6 +95,8 @@ const sentences = catalog(
     whichValue:
       'A coluna "{title}" ({role}) tem mais de um valor. Qual deles a sequência {name} numera? As outras linhas ficam de fora.',
     shared: 'Todos: a numeração é uma só',
+    onlyTotals:
+      'só as linhas de totais indicam {role} ({groups}): gere o relatório com essa coluna, ou com um só desses grupos. Se a numeração é uma só, informe {flag} none',
     noneOf: 'nenhuma linha tem {role} {value} na coluna "{title}"',
     emptyCell: 'a linha {line} tem uma célula vazia na coluna "{title}"',
     emptyAdvice:

@@ -61,7 +61,9 @@ export function openRows(
       )
       .map(doubtRow),
     // The plans have a row for each held counter, and for the numbers whose use is unknown since a restore.
-    ...gaps.filter(({ withheld }) => withheld !== 'held' && withheld !== 'unknown').map(gapRow),
+    ...gaps
+      .filter(({ withheld, kind }) => withheld !== 'held' && (withheld !== 'unknown' || kind === 'jump'))
+      .map(gapRow),
     ...plans.flatMap(heldRows),
   ]
   const listed = new Set(single.map((row) => row.kind + counterKey(row.namespace, row)))
@@ -122,8 +124,9 @@ function gapRow(gap: Gap): OpenRow {
   const { id, namespace, name, scope, wallMs, utcOffsetMinutes } = gap
   const month = new Date(wallMs + utcOffsetMinutes * 60_000).toISOString().slice(0, 7)
   const row = { id: `gap-${id}`, namespace, name, scope, month, ...(isToFile(gap) && { dueMs: dueMs(gap) }) }
-  if (gap.withheld !== 'document') return { kind: kindOf(gap), ...row, gap }
-  const code = 'withheld.document'
+  const isBlocked = gap.withheld === 'document' || (gap.withheld === 'unknown' && isToFile(gap))
+  if (!isBlocked) return { kind: kindOf(gap), ...row, gap }
+  const code = gap.withheld === 'document' ? 'withheld.document' : 'withheld.unknown'
   return { kind: 'planned', ...row, code, text: inBothLanguages({ ...gap, code }) }
 }
 
