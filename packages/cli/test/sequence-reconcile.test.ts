@@ -495,7 +495,8 @@ await t.test('an export needs the model, and withholds a gap that has a document
     code: exitCodes.usage,
     stderr: '--model: missing',
   })
-  const other = await tranca(exported('02'), here)
+  t.match(await tranca(exported('02'), here), { code: exitCodes.refused, stdout: /^$/, stderr: 'a jump' })
+  const other = await tranca([...exported('02'), '--lost'], here)
   t.match(other.stdout, '<mod>65</mod>')
   t.match(other.stderr, /^Declarations written: 1 .* Sign and send/, 'only its own counter counts')
 
@@ -504,7 +505,7 @@ await t.test('an export needs the model, and withholds a gap that has a document
   t.match(script.stderr, /Not exported: inut\/01: 000002\.\.000005 \(4\).*found a\s+document.*--settle/s)
   t.strictSame([script.stdout, await trancaJson(gaps('01'), here)], ['', before])
 
-  t.match(await compared('inut', '01', '--settle', '--yes'), { code: 0 })
+  t.match(await compared('inut', '01', '--settle', '--yes', '--answer', 'complete=yes'), { code: 0 })
   const again = await tranca([...exported('01'), '-o', 'json'], here)
   t.strictSame(again.stderr, '', 'the advice releases the other numbers')
   t.match(JSON.parse(again.stdout), [

@@ -245,9 +245,15 @@ await t.test('an error is folded only if standard error is a terminal, and JSON 
 
 await t.test('an edit lock shows its user and its end, and the history shows its take-over', async (t) => {
   const piped = async (line: string) => (await tranca(line, [])).out
-  t.match(await piped('lock list -n producao'), new RegExp(`'${USER}' of faturamento \\(since .*, until .*\\)`))
+  t.match(
+    await piped('lock list -n producao'),
+    new RegExp(`'${USER}' of faturamento \\(since .*, until .*\\)`),
+  )
   t.match(await piped(`lock get ${ORDER} -n producao`), /SINCE +UNTIL/)
-  t.match(await piped('history'), `"${USER}" took over '${ORDER}' from "joao.batista.figueiredo": saiu para o almoço`)
+  t.match(
+    await piped('history'),
+    `"${USER}" took over '${ORDER}' from "joao.batista.figueiredo": saiu para o almoço`,
+  )
 })
 
 await t.test('a list covers all namespaces only for a person who has chosen none', async (t) => {

@@ -24,6 +24,8 @@ from django.core.exceptions import ImproperlyConfigured
 from django.core.management import call_command
 from django.db import connection, transaction
 from django.http import Http404, HttpResponse
+from django.template import TemplateDoesNotExist
+from django.template.response import TemplateResponse
 from django.test import AsyncClient, Client, override_settings
 from django.urls import path
 from django.utils import translation
@@ -74,6 +76,8 @@ def is_free(name):
 def store(request, order):
     if "missing" in request.GET:
         raise Http404
+    if "template" in request.GET:
+        return TemplateResponse(request, "missing.html")
     if request.method == "GET":
         return HttpResponse(getattr(request, "lease_token", ""))
     number = draw(connector(), "invoice")
@@ -81,7 +85,7 @@ def store(request, order):
     transaction.on_commit(lambda: was_free.append(is_free(f"order/{order}")))
     if "fail" in request.GET:
         raise LookupError("no stock")
-    return HttpResponse(number.text)
+    return HttpResponse(number.text, status=302 if "redirect" in request.GET else 200)
 
 
 async def store_async(request, order):
@@ -201,10 +205,18 @@ class Views(Case):
         self.assertEqual(self.maria.put("/edit/1", HTTP_TRANCA_LEASE_TOKEN=token).status_code, 200)
         self.ana.post("/take-over/1")
         self.assertEqual(self.refusal(self.maria.post("/edit/1", {"lease_token": token}), "user"), (409, "notHolder", "ana"))
-        self.assertEqual((self.invoices(), Client().get("/edit/2").status_code), ([1, 2], 403))
+        self.assertEqual((self.invoices(), Client().get("/edit/2")["Location"]), ([1, 2], "/accounts/login/?next=/edit/2"))
+
+    def test_a_save_that_redirects_frees_the_order_for_all_tabs(self):
+        form = {"lease_token": self.maria.get("/edit/1").content.decode()}
+        self.assertEqual(self.maria.post("/edit/1?redirect", form).status_code, 302)
+        self.assertEqual(self.refusal(self.maria.post("/edit/1?redirect", form)), (409, "notHolder"))
+        self.assertEqual((self.invoices(), was_free, is_free("order/1")), ([1], [False], True))
 
     def test_a_page_that_fails_keeps_only_a_lease_that_the_user_had_before(self):
         self.assertEqual((self.maria.get("/edit/1?missing").status_code, is_free("order/1")), (404, True))
+        self.assertRaises(TemplateDoesNotExist, self.maria.get, "/edit/1?template")
+        self.assertTrue(is_free("order/1"))
         self.maria.get("/edit/1")
         self.pass_a_moment()
         self.assertEqual((self.maria.get("/edit/1?missing").status_code, is_free("order/1")), (404, False))
@@ -279,6 +291,12 @@ class Seats(Case):
         self.assertEqual([seat.user for seat in connector().seats()], ["maria"])
         self.maria.post("/bye")
         self.assertEqual(connector().seats(), [])
+
+    def test_a_seat_without_the_middleware_is_refused(self):
+        with override_settings(MIDDLEWARE=settings.MIDDLEWARE[1:]):
+            self.assertRaisesRegex(ImproperlyConfigured, "TrancaMiddleware", connector)
+            self.use(connector=MemoryConnector())
+            self.assertEqual(connector().seats(), [])
 
     def test_a_function_chooses_the_seat(self):
         self.use(connector=connector(), seat=f"{__name__}.seat_of")

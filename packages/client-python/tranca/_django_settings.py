@@ -3,12 +3,14 @@
 from __future__ import annotations
 
 import atexit
+import functools
 import inspect
 from datetime import timedelta
 from typing import Any
 
 from django.conf import settings
 from django.core.exceptions import ImproperlyConfigured
+from django.utils.module_loading import import_string
 
 from ._connector import Connector
 from ._tls import tls
@@ -30,7 +32,14 @@ def setting() -> dict[str, Any]:
         raise ImproperlyConfigured('the setting TRANCA is missing or incomplete, expected {"addresses": ..., "namespace": ...}')
     if unknown := [key for key in given if key not in _OWN_KEYS and key not in _CONNECTOR_KEYS]:
         raise ImproperlyConfigured(f"TRANCA has the key {unknown[0]!r}, expected one of {', '.join(sorted(_OWN_KEYS + _CONNECTOR_KEYS))}")
+    if "seat" in given and not _takes_seats(tuple(settings.MIDDLEWARE)):
+        raise ImproperlyConfigured('TRANCA has a "seat", expected "tranca.django.TrancaMiddleware" in MIDDLEWARE')
     return given
+
+
+@functools.cache
+def _takes_seats(middleware: tuple[str, ...]) -> bool:
+    return any(base.__name__ == "TrancaMiddleware" for name in middleware for base in getattr(import_string(name), "__mro__", ()))
 
 
 def connector() -> Connector:

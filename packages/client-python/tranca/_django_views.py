@@ -29,6 +29,7 @@ WAIT = timedelta(seconds=3)
 LEASE_DURATION = timedelta(minutes=10)
 TOKEN_FIELD = "lease_token"
 TOKEN_HEADER = "Tranca-Lease-Token"
+SAVED = (302, 303)
 ENDS_EARLY = "the lock would end before this async view runs: put the decorator around the result of as_view()"
 
 _View = TypeVar("_View", bound=Callable[..., Any])
@@ -50,11 +51,17 @@ def locked(names: Names, *, wait_ms: Duration = WAIT, **options: Any) -> Callabl
 
 def editing(names: Names, *, duration_ms: Duration = LEASE_DURATION) -> Callable[[_View], _View]:
     """For the view of a form. GET and HEAD take or renew the signed-in user's lease of `names`, which are as in `locked`. Any
-    other method saves: the view and its transaction run under that lease, or do not run if the user has lost it.
+    other method saves: the view and its transaction run under that lease, or do not run if the user has lost it. If the view
+    then redirects, as Django's do after a successful save, the lease ends.
 
     The view gets `request.lease`, and `request.lease_token`, which its form must send back in the field `lease_token`."""
 
     def guard(request: Any, filled: list[str], run_view: Callable[[], Any]) -> Any:
+        if not _name_of(request):
+            # This module can be imported only after Django has loaded its applications.
+            from django.contrib.auth.views import redirect_to_login
+
+            return redirect_to_login(request.get_full_path())
         request.lease = lease_of(request, filled)
         if request.method in ("GET", "HEAD"):
             return _show_form(request, duration_ms, run_view)
@@ -62,25 +69,38 @@ def editing(names: Names, *, duration_ms: Duration = LEASE_DURATION) -> Callable
         if not re.fullmatch(r"[1-9][0-9]{0,14}", request.lease_token):
             raise BadRequest(f"expected the page's request.lease_token in the field {TOKEN_FIELD} or in the header {TOKEN_HEADER}")
         with request.lease.save(request.lease_token):
-            return run_view()
+            response = run_view()
+            if response.status_code in SAVED:
+                request.lease.release()
+            return response
 
     return _around_view(names, guard)
 
 
 def _show_form(request: Any, duration_ms: Duration, run_view: Callable[[], Any]) -> Any:
     """A user who gets an error or a redirect instead of the form does not keep a lease that this request has begun."""
-    lease, is_shown = request.lease, False
+    lease = request.lease
     lease.acquire(duration_ms)
-    is_new = lease.until_ms - lease.since_ms <= max(math.ceil(to_ms(duration_ms)), LEASE_MIN_MS)
     # A template could print a number with separators of thousands.
     request.lease_token = str(lease.token)
-    try:
-        response = run_view()
-        is_shown = response.status_code < 300 or response.status_code == 304
-        return response
-    finally:
-        if is_new and not is_shown:
-            lease.release()
+    if lease.until_ms - lease.since_ms > max(math.ceil(to_ms(duration_ms)), LEASE_MIN_MS):
+        return run_view()
+
+    def release_unless_shown(make_page: Callable[[], Any]) -> Any:
+        is_shown = False
+        try:
+            page = make_page()
+            is_shown = page.status_code < 300 or page.status_code == 304
+            return page
+        finally:
+            if not is_shown:
+                lease.release()
+
+    response = release_unless_shown(run_view)
+    # Django renders the template of a class-based view only after the view and the middleware have returned.
+    if not getattr(response, "is_rendered", True):
+        response.render = functools.partial(release_unless_shown, response.render)
+    return response
 
 
 def lease_of(request: Any, names: str | Iterable[str]) -> UserLease:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import errno
 import os
 import ssl
 from pathlib import Path
@@ -11,6 +12,9 @@ _SETTINGS = ("check_hostname", "verify_mode", "verify_flags", "options", "minimu
 
 def tls(ca: str | Path | None = None, cert: str | Path | None = None, key: str | Path | None = None) -> ssl.SSLContext:
     """How to meet a cluster with TLS 1.3: files in PEM. Without `ca`, the authorities of the system are believed."""
+    for field, name in (("ca", ca), ("cert", cert), ("key", key)):
+        if name is not None and not os.path.exists(name):
+            raise FileNotFoundError(errno.ENOENT, f"tls: {field}: no such file", str(name))
     files = _Files(ca, cert, key)
     context = files.load()
     vars(context)["tranca_files"] = files

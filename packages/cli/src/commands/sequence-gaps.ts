@@ -2,7 +2,7 @@ import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { ResultOf } from '@tranca/client'
 import { pagesOf } from '@tranca/client/internal'
-import { isToFile } from '@tranca/health/internal/gap-filing'
+import { isToFile, withheldOf } from '@tranca/health/internal/gap-filing'
 import { plainCnpj } from '@tranca/license-key/cnpj'
 import { settlementText } from '@tranca/messages'
 import { gapReasonText } from '@tranca/messages/internal'
@@ -319,7 +319,7 @@ async function exportDeclarations(
   const { again = false, lost = false } = options
   const isOpen = (gap: Listed) =>
     isToFile({ ...gap, mustFile: true }) && (again || gap.filing?.state !== 'exported')
-  const mayExport = ({ withheld }: Listed) => withheld === undefined || (withheld === 'unknown' && lost)
+  const mayExport = (gap: Listed) => withheldOf(gap) === undefined || (withheldOf(gap) === 'unknown' && lost)
   const open = [...holes.records, ...holes.free].filter(isOpen)
   const due = holes.records.filter(isOpen).filter(mayExport)
   const free = holes.free.filter(mayExport)
@@ -339,7 +339,7 @@ async function exportDeclarations(
   const withheld = open.filter((gap) => !mayExport(gap))
   for (const gap of withheld)
     out.warn('gaps.withheld', {
-      text: context.texts.phrase(settlementText({ ...gap, code: `withheld.${gap.withheld!}` })),
+      text: context.texts.phrase(settlementText({ ...gap, code: `withheld.${withheldOf(gap)!}` })),
     })
   const isUnsettled = withheld.some((gap) => gap.withheld !== 'exempt')
   if (isUnsettled) out.warn('gaps.settleFirst', { name, namespace })

@@ -194,15 +194,5 @@ export async function attempt(change: Promise<unknown>): Promise<boolean> {
   return !((await change.catch(passing(...OVERTAKEN))) instanceof Error)
 }
 
-/**
- * Returns true if `reconcile` with the option `repair` tries to correct `fault`, a difference between a counter and the
- * ERP's documents.
- */
-export function isRepairable(fault: Fault, gaps: readonly Gap[]): boolean {
-  if (fault.kind !== 'inGap') return fault.kind === 'free' || fault.kind === 'voided'
-  const gap = gaps.find(({ id }) => id === fault.gap)!
-  return gap.wasConfirmed === true || isWholeOpenGap(fault, gap)
-}
-
 const isWholeOpenGap = (fault: Fault, { count, filing }: Gap): boolean =>
   count === fault.count && (filing === undefined || filing.state === 'reopened')

@@ -20,6 +20,10 @@ export const isToFile = ({ mustFile, kind, filing }: Pick<Gap, 'mustFile' | 'kin
 export const isOpenGap = (gap: Gap): boolean =>
   isToFile({ ...gap, mustFile: gap.mustFile || (gap.kind === 'declared' && gap.withheld !== 'exempt') })
 
+/** Returns why a gap must not be exported for a declaration. During an upgrade, a leader of 0.6.0 does not say that. */
+export const withheldOf = (gap: Pick<Gap, 'kind' | 'filing' | 'withheld'>): Gap['withheld'] =>
+  gap.withheld ?? ((gap.kind === 'lost' || gap.kind === 'jump') && !gap.filing ? 'unknown' : undefined)
+
 /**
  * Returns the real state of a number that lies in a gap record. The cluster reports `gap` for all such numbers, even
  * for those that were recorded as used after a restore.

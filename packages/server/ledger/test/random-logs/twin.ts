@@ -19,7 +19,9 @@ export function playTwins(build: Build, plan: Plan, other?: Build): Set<string> 
   const leader = generator.member
   const twin = new Member(other ?? build, generator.limits, plan.start?.rows)
   const random = new Random(plan.seed).fork()
-  const reads = build.protocol.operationList.filter(({ kind }) => kind === 'read') as Message[]
+  const reads = (build.protocol.operationList as readonly (Message & { kind: string })[]).filter(
+    ({ kind, level }) => kind === 'read' && level <= build.protocol.featureLevel,
+  )
   const succeeded = new Set<string>()
   const checkpoint = new Map(Array.from(leader.stored, ([key, json]) => [key, JSON.parse(json) as unknown]))
   let last: Outcome | undefined
@@ -111,8 +113,11 @@ function read(
   }
   const { operation } = protocol.decodeOperation(writer.take().subarray(protocol.limits.frameHeaderSize))
   const wallMs = ledger.wallMs + random.pick([0, 999, 86_400_000])
+  // Only this release says in its answers why a gap is withheld. That field comes from no row of its own.
   const answerOf = (one: Ledger) =>
-    JSON.stringify(one.query(operation as ReadRequest, { namespace: 'sul' }, wallMs))
+    JSON.stringify(one.query(operation as ReadRequest, { namespace: 'sul' }, wallMs), (key, value) =>
+      key === 'withheld' ? undefined : value,
+    )
   const answer = answerOf(ledger)
   if (twin !== undefined) mustBeEqual(`${message.name} ${answer}`, `${message.name} ${answerOf(twin)}`)
   ledger.stops(wallMs)

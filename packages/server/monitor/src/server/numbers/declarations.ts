@@ -1,6 +1,6 @@
 import type { Session } from '@tranca/client'
 import { collect } from '@tranca/client/internal'
-import { isToFile } from '@tranca/health/internal/gap-filing'
+import { isToFile, withheldOf } from '@tranca/health/internal/gap-filing'
 import { plainCnpj } from '@tranca/license-key/cnpj'
 import { checkIssuer, DeclarationError, declarationsOf, stateCode, xmlOf } from '@tranca/settlement/inutnfe'
 import { fill } from '@tranca/tool/sentences'
@@ -38,8 +38,9 @@ export async function exportDeclarations(
   const asked = rows.filter(
     (gap) => isToFile({ ...gap, mustFile: true }) && (gap.id === chosen || body.withOthers === true),
   )
-  const due = asked.filter(({ withheld }) => withheld === undefined)
-  const withheld = asked.flatMap(({ withheld, ...gap }) => {
+  const due = asked.filter((gap) => withheldOf(gap) === undefined)
+  const withheld = asked.flatMap((gap) => {
+    const withheld = withheldOf(gap)
     if (withheld === undefined) return []
     return inBothLanguages({ ...gap, code: `withheld.${withheld}` })
   })
