@@ -505,7 +505,9 @@ await t.test('an export needs the model, and withholds a gap that has a document
   t.match(script.stderr, /Not exported: inut\/01: 000002\.\.000005 \(4\).*found a\s+document.*--settle/s)
   t.strictSame([script.stdout, await trancaJson(gaps('01'), here)], ['', before])
 
-  t.match(await compared('inut', '01', '--settle', '--yes', '--answer', 'complete=yes'), { code: 0 })
+  t.match(await compared('inut', '01', '--settle', '--yes', '--rows', '2', '--answer', 'complete=yes'), {
+    code: 0,
+  })
   const again = await tranca([...exported('01'), '-o', 'json'], here)
   t.strictSame(again.stderr, '', 'the advice releases the other numbers')
   t.match(JSON.parse(again.stdout), [
