@@ -280,6 +280,7 @@ await t.test('a heading needs no colon, and groups that only their totals name a
   const headed = table('Cliente;NF', 'SÉRIE 1;|a;1|a;2|SÉRIE 2|b;3')
   await t.rejects(read(headed), /choose one with --series/)
   t.equal(await rowsOf(headed, { series: '1' }), '1/1 2/1')
+  t.notMatch(await rowsOf(table('Cliente;NF', 'a;1|Empresa ACME Ltda;|a;2')), 'ACME', 'the head of a page')
   for (const [word, role] of [
     ['série', 'series'],
     ['filial', 'branch'],

@@ -10,9 +10,12 @@ const LABEL = /^(\p{Lu}[\p{L} .º°/-]{0,40}?) ?:\s*(.*)$/u
 const NEXT_LABEL = /(?<=:.*\S)\s+(?=\p{Lu}[\p{L}.]+ ?:)/u
 const COUNT =
   /^(?:(?:sub-? ?)?tota(?:l|is)|soma|sum|quantidade|qtde?|count|number of|(?:numero|n[º°]) de)(?![a-z])/
-/** A heading without a colon, such as `SÉRIE 2`. It counts only if it stands alone in its line. */
+/**
+ * A heading without a colon, such as `SÉRIE 2`. It counts only if it stands alone in its line. A company needs its code,
+ * because its name may head every page.
+ */
 const BARE_LABEL =
-  /^[-*= ]*(s[ée]rie|series|modelo?|filial|branch|empresa|emitente|estabelecimento|loja) +([^\s:].*?)[-*= ]*$/iu
+  /^[-*= ]*(s[ée]rie|series|modelo?|filial|branch|empresa(?= +\d)|emitente|estabelecimento|loja) +([^\s:].*?)[-*= ]*$/iu
 /** A total that names its group, such as `Total da série 2`. */
 const GROUP_TOTAL =
   /^(?:sub-? ?)?total\b.*?\b(serie|model|filial|branch|empresa|emitente|estabelecimento|loja)[so]?\b:? *(\w.*)$/

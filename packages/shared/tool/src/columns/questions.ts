@@ -4,11 +4,12 @@ import type { Sentence, SentenceError } from '../sentences.ts'
 import type { ColumnAnswer, ColumnDoubt, Role } from './roles.ts'
 import { flagOf, refusal, say } from './texts.ts'
 
-type Offered = Pick<ColumnDoubt, 'title' | 'values' | 'role'>
-
 /** Returns a column's title with some of its values, and with the role that it may have. */
-export function describeColumn({ title, values, role }: Offered): Sentence {
-  const column = say('offered', { title: excerpt(title), values })
+export function describeColumn({ title, values, hasEmpty, role }: ColumnDoubt): Sentence {
+  const column = say('offered', {
+    title: excerpt(title),
+    values: hasEmpty ? [...values, say('orEmpty')] : values,
+  })
   return role === undefined ? column : say('mayBe', { column, role: say(role) })
 }
 
@@ -16,7 +17,7 @@ export function describeColumn({ title, values, role }: Offered): Sentence {
 export async function askForColumn(
   ask: Ask | undefined,
   role: Role,
-  columns: readonly Offered[],
+  columns: readonly ColumnDoubt[],
 ): Promise<number | undefined> {
   return ask?.(say('which', { role: say(role) }), columns.map(describeColumn))
 }

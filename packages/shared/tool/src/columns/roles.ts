@@ -44,6 +44,8 @@ export interface ColumnDoubt {
   readonly title: string
   /** Some of the column's values. */
   readonly values: readonly string[]
+  /** True if some rows have no value in the column. */
+  readonly hasEmpty?: boolean
   /** The role that the column's title or values suggest, if they suggest one. */
   readonly role?: Role | undefined
 }

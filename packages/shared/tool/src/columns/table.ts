@@ -226,7 +226,14 @@ export class Table {
       // A sequence that does not count by branch can still take the rows of one establishment, as its issuer.
       const role = found === 'branch' && this.#isUncounted(found) ? 'issuer' : found
       const values = examplesOf(new Set([one.contradiction ?? '', ...one.values]), DOUBT_EXAMPLES_MAX)
-      return [{ title: titles[one.at]!, values, role: role === 'unknown' ? undefined : role }]
+      return [
+        {
+          title: titles[one.at]!,
+          values,
+          hasEmpty: one.values.has(''),
+          role: role === 'unknown' ? undefined : role,
+        },
+      ]
     })
     return doubts.toSorted((a, b) => Number(a.role === undefined) - Number(b.role === undefined))
   }

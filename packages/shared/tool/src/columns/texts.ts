@@ -16,6 +16,7 @@ const sentences = catalog(
     mayBe: '{column}, which may be the {role}',
     doubtQuestion:
       'These columns are not read. Does one of them hold the status at the tax authority, the series, the model, the issuer or the branch?',
+    orEmpty: 'or empty in some rows',
     noneMatters: 'None of them does',
     anyRole: '--status-column, --series-column, --model-column, --issuer-column or --branch-column',
     roleQuestion: 'What does the column "{title}" hold?',
@@ -82,6 +83,7 @@ const sentences = catalog(
     mayBe: '{column}, que pode indicar {role}',
     doubtQuestion:
       'Estas colunas não são lidas. Alguma delas indica a situação na SEFAZ, a série, o modelo, o emitente ou a filial?',
+    orEmpty: 'ou vazia em algumas linhas',
     noneMatters: 'Nenhuma delas',
     anyRole: '--status-column, --series-column, --model-column, --issuer-column ou --branch-column',
     roleQuestion: 'O que a coluna "{title}" indica?',
