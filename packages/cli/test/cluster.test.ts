@@ -252,7 +252,7 @@ await t.test('gaps are exported for the tax authority, and keep its answer', asy
   await tranca(['sequence', 'set', 'fiscal', '000001510', ...why], here)
   const issuer = ['--uf', '35', '--cnpj', '12.ABC.345/01DE-35', '--model', '55', '--series', '1']
   const folder = join(state, 'inut')
-  const one = ['sequence', 'gaps', 'fiscal', '--export', 'inutnfe', ...issuer]
+  const one = ['sequence', 'gaps', 'fiscal', '--export', 'inutnfe', '--lost', ...issuer]
   t.equal((await tranca(one, here)).code, 2, 'two declarations need a folder')
   const exported = await tranca([...one, '--out', folder], here)
   t.equal(exported.code, 0, exported.stderr)
