@@ -111,6 +111,9 @@ await t.test('the commands of the pages about numbers work as written', async (t
       }
       const gaps = await trancaJson<{ id: number }[]>(['sequence', 'gaps', 'nf'], here)
       for (const [at, { id }] of gaps.entries()) ids.set(String(5_012 + at), String(id))
+      // A jump is exported only after a person has dealt with it.
+      for (const step of ['filed', 'reopened'])
+        await done('sequence', 'file', 'nf', ...ids.values(), '--state', step)
     }
     const isFile = (word: string) => /^(inut|nf-0101\.json|numbering\.csv)$/.test(word)
     const words = wordsOf(line).map((word) => (isFile(word) ? join(files, word) : (ids.get(word) ?? word)))
