@@ -135,7 +135,7 @@ export const causesEn = {
   'cause.removalRefused.unfiled':
     "{counter} cannot be removed: gap {gap} ({from} to {to}) must still be declared. Export it, and record the authority's answer with 'sequence file': tranca sequence gaps {name:arg}{scope:options}",
   'cause.removalRefused.hole':
-    '{counter} cannot be removed: the numbers {from} to {to} are unused, and must be declared. Make a gap of them: tranca sequence gap {name:arg} {from:arg} {to:arg}{scope:options} --reason TEXT',
+    '{counter} cannot be removed: the numbers {from} to {to} are unused, and must be declared. Make a gap of them: tranca sequence declare {name:arg} {from:arg} {to:arg}{scope:options} --reason TEXT',
   'cause.removalRefused.range':
     '{counter} cannot be removed: the authorized range {from} to {to} is still valid. Wait for its last day, or run: tranca sequence authorize {name:arg} --clear{namespace:options}{company:options}{branch:options} --reason TEXT',
   'cause.removalRefused.site':

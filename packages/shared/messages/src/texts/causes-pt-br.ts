@@ -137,7 +137,7 @@ export const causesPtBr: Readonly<Record<keyof typeof causesEn, string>> = {
   'cause.removalRefused.unfiled':
     "Não é possível remover {counter}: a lacuna {gap} ({from} a {to}) ainda deve ser inutilizada. Exporte-a e registre a resposta da SEFAZ com 'sequence file': tranca sequence gaps {name:arg}{scope:options}",
   'cause.removalRefused.hole':
-    'Não é possível remover {counter}: os números de {from} a {to} não foram usados e devem ser inutilizados. Registre-os como lacuna: tranca sequence gap {name:arg} {from:arg} {to:arg}{scope:options} --reason TEXTO',
+    'Não é possível remover {counter}: os números de {from} a {to} não foram usados e devem ser inutilizados. Registre-os como lacuna: tranca sequence declare {name:arg} {from:arg} {to:arg}{scope:options} --reason TEXTO',
   'cause.removalRefused.range':
     'Não é possível remover {counter}: a faixa autorizada de {from} a {to} ainda é válida. Espere o último dia dela ou execute: tranca sequence authorize {name:arg} --clear{namespace:options}{company:options}{branch:options} --reason TEXTO',
   'cause.removalRefused.site':
