@@ -86,7 +86,6 @@ await t.test('a settlement takes the range from a question or from options', asy
   })
   t.equal((await tranca([...script, '--range', 'listed', '--forget'], here)).code, 0)
   t.equal(await differences(), 0)
-  // The user's replies to the prompts accept the columns that the command has recognized in the file, and then the
-  // range of numbers that it proposes to compare.
-  t.match(await atTerminal([...report, '--settle'], ['', 'yes', 'yes']), { code: 0, text: COVERED })
+  // The user's replies to the prompts accept the range of numbers that the command proposes to compare, and the plan.
+  t.match(await atTerminal([...report, '--settle'], ['yes', 'yes']), { code: 0, text: COVERED })
 })

@@ -17,7 +17,7 @@ const HARMLESS_TITLE = words(
 )
 /** Titles that are harmless in most reports, but may also describe the issuer. The document numbers decide then. */
 const LIKELY_HARMLESS_TITLE = words(
-  'nome|name|razao|tp\\.? ?emis|de emissao|uf|cidade|municipio|city|bairro|cep|cfop|natureza|pagamento|pagto|payment|parcela|frete|pedido|order|produto|product|numero|number|nota|invoice|documento',
+  'nome|name|razao|tp\\.? ?emis|de emissao|uf|cidade|municipio|city|bairro|cep|cfop|natureza|pagamento|pagto|payment|parcela|frete|pedido|order|produto|product|numero|number|nota|invoice|documento|sequence|sequencia',
 )
 /** Titles of a name that may be the issuer's. That is likely if few names share many rows. */
 const NAME_TITLE = words('nome|name|razao')
