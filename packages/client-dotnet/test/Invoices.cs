@@ -33,7 +33,7 @@ internal static class Invoices
         {
             Execute(null, "CREATE TABLE invoice (number text, buyer int UNIQUE DEFERRABLE INITIALLY DEFERRED)");
             var all = await Task.WhenAll(Enumerable.Range(0, 4).Select(_ => tranca.NumbersAsync(Open)));
-            Console.WriteLine("ids of the database: " + all.Select(one => Hidden(Hidden(one, "table"), "Id")).Distinct().Count());
+            Console.WriteLine("ids of the database: " + all.Select(one => Hidden(Hidden(Hidden(one, "opening"), "Table"), "Id")).Distinct().Count());
             foreach (var other in all.Skip(1)) other.Dispose();
             numbers = all[0];
             await EndsAsync();
@@ -167,7 +167,7 @@ internal static class Invoices
         Execute(null, "DELETE FROM tranca_numbers WHERE counter NOT LIKE '#%'");
         Execute(null, "INSERT INTO tranca_numbers VALUES ('a', '1', 1, 0, 10), ('a', '2', 2, 2, 10), ('a', '3', -3, 0, 10),"
             + " ('a', '4', 4, 0, 20), ('a', '5', 5, 0, 10), ('b', '1', 6, 0, 10)");
-        var settler = typeof(Numbers).GetField("settler", hidden).GetValue(numbers);
+        var settler = Hidden(Hidden(numbers, "opening"), "Settler");
         await (Task)settler.GetType().GetMethod("PruneAsync", hidden).Invoke(settler, new object[] { 20L });
         Console.WriteLine("pruned: " + Scalar(
             "SELECT string_agg(counter || serial_no, ' ' ORDER BY counter, serial_no) FROM tranca_numbers WHERE counter NOT LIKE '#%'"));

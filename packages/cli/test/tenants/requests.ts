@@ -100,6 +100,7 @@ function ownFields({ method, path }: Endpoint, given: Fields): Fields[] {
     'site.delegate',
     'user.remove',
   ] as const
+  const lease = { namespace, names: [name], key: 'nightly' }
   const known: Record<string, Fields[]> = {
     '/v1/sessions': [{ namespace, client: 'script' }],
     '/v1/owners': [{ alive: [given.owner] }],
@@ -111,6 +112,9 @@ function ownFields({ method, path }: Endpoint, given: Fields): Fields[] {
         ],
       },
     ],
+    '/v1/leases/acquire': [{ ...lease, durationMs: 2_000 }],
+    '/v1/leases/renew': [{ ...lease, durationMs: 2_000 }],
+    '/v1/leases/release': [lease],
     '/v1/events': [{ namespace }],
     '/v1/sign-in': [{ token: secret }],
     '/v1/sign-ins/end': [{ name }],
