@@ -17,7 +17,7 @@ export const prisma8: Framework = {
 }
 
 function adapterOf(db: Foreign): Adapter<Foreign> {
-  /** The savepoint in whose callback the current task runs. Prisma refuses statements of the outer object meanwhile. */
+  /** The savepoint that encloses the current task. While it is open, Prisma refuses queries on the outer transaction. */
   const savepoint = new AsyncLocalStorage<{ readonly outermost: Foreign; readonly inner: Foreign }>()
 
   function followSavepoints(tx: Foreign, outermost = tx): Foreign {

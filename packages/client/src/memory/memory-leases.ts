@@ -43,7 +43,7 @@ export class MemoryLeases {
     return { wasHeld: !holds.includes(undefined) }
   }
 
-  /** Refuses a save unless its user has had all its names since the lease got the save's token. */
+  /** Refuses a save under an edit lock if the user has lost one of the lock's names since the form got its token. */
   checkSave({ op, locks, lease }: RequestOf<'lock.acquire'>): void {
     if (lease === undefined) return
     const tokens = locks.map(({ name }) => this.#holdOf(lease, name)?.token ?? 0)

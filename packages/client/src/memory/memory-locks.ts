@@ -3,7 +3,7 @@ import type { RequestOf, ResultOf } from '../operations.ts'
 import { systemClock } from '../runtime/clock.ts'
 import { notModeled } from './not-modeled.ts'
 
-/** How often waiting requests notice that time has passed. */
+/** The interval at which waiting lock requests check whether their wait is over. */
 const TICK_MS = 10
 /** A member refuses a request after this wait if its cycle is only assumed. */
 const ASSUMED_CYCLE_MS = 5_000
@@ -130,7 +130,7 @@ export class MemoryLocks {
     )
   }
 
-  /** Returns whether a request waits, through other requests, for a lock inside which it was made. */
+  /** Returns true for a deadlock: the request waits, through other requests, for a lock that its own caller holds. */
   #isInCycle(start: Waiter): boolean {
     if (!start.request.waitMs) return false
     const hasWaitedLong = this.now() >= start.sinceMs + ASSUMED_CYCLE_MS

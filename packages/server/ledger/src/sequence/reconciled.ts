@@ -11,7 +11,7 @@ import { type Sequences, scopeOf } from './sequences.ts'
 // The operation `sequence.reconciled` reports that a client has compared a sequence's numbers with the ERP's documents.
 // The ledger keeps only a summary, which the command `tranca doctor` shows.
 
-/** How many spans of numbers on documents one result stores. The last span covers all further ones. */
+/** The most ranges of numbers that a comparison stores to withhold their gaps. Further ranges extend the last one. */
 const SPANS_MAX = 20
 
 interface Looked extends Found {

@@ -32,7 +32,7 @@ const AUTHORIZED_TITLE =
 const DATE =
   /^(?:\d{1,4}[-/.]\d{1,2}[-/.]\d{1,4}|\d{1,2}[-/ ](?:de )?\p{L}{3,9}\.?[-/ ](?:de )?\d{2,4}|\p{L}{3,9}\.? \d{1,2}, \d{4}|\d{1,2}:\d\d(?::\d\d)?)(?![\d/-])/u
 const AMOUNT = /^[-(]?(?:R?\$ ?)?-?\d[\d.,]*[.,]\d\d(?:\d\d)?[)%]?$/
-/** A status, a series or a model has at most this many values. */
+/** A column with more distinct values than this is unlikely to hold an invoice's status, series or model. */
 const CODES_MAX = 12
 /** A column with more values than this, of which most rows have their own, holds no status, series or model either. */
 const DISTINCT_MIN = 6

@@ -5,7 +5,7 @@ import type { Sentence } from '../sentences.ts'
 export const ROLES = ['number', 'status', 'series', 'model', 'issuer', 'company', 'branch', 'item'] as const
 export type Role = (typeof ROLES)[number]
 
-/** The roles whose values each have a numbering of their own, so that a counter has only one value of each. */
+/** The fields by which invoices are numbered separately. A counter has one series, one model and one issuer. */
 export const NUMBERINGS = ['series', 'model', 'issuer'] as const satisfies Role[]
 export type NumberingRole = (typeof NUMBERINGS)[number]
 
