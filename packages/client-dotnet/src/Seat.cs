@@ -75,6 +75,16 @@ namespace Tranca
         /// </summary>
         public bool IsEmergency => (long)Result["grant"] == 0;
 
+        /// <summary>
+        /// A cause, such as <c>expired</c>, if the license no longer covers the seat, and null otherwise. The seat then ends at
+        /// <see cref="LatestEnd"/> although it is in use, so warn the user.
+        /// </summary>
+        public string LimitedBy => (string)Result["limitedBy"];
+
+        /// <summary>The time beyond which no call extends the seat, or null if <see cref="LimitedBy"/> is null.</summary>
+        public DateTimeOffset? LatestEnd =>
+            LimitedBy == null ? (DateTimeOffset?)null : DateTimeOffset.FromUnixTimeMilliseconds((long)Result["latestEndMs"]);
+
         /// <summary>The whole answer of the cluster, with <c>grant</c>, <c>product</c>, <c>status</c> and <c>units</c>.</summary>
         public JObject Result { get; }
     }

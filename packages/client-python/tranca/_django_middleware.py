@@ -45,7 +45,7 @@ class TrancaMiddleware(MiddlewareMixin):
             if request.user.is_authenticated and (found := _seat_of(request, request.user)) is not None:
                 seat, duration = found
                 try:
-                    seat.acquire(duration)
+                    request.seat = seat.acquire(duration)
                 except TrancaError as error:
                     if (response := self.process_exception(request, error)) is None:
                         raise

@@ -20,8 +20,10 @@ Fields = dict[str, Any]
 
 @dataclass(frozen=True)
 class SeatGrant:
-    """The result of `Seat.acquire`. `is_new` is False if the user had the seat already. The other fields are those of the
-    operation `license.checkout`."""
+    """The result of `Seat.acquire`. `is_new` is False if the user had the seat already.
+
+    `limited_by` is a cause, such as `expired`, if the license no longer covers the seat. The seat then ends at `latest_end_ms`
+    (milliseconds since 1970) although it is in use, so warn the user. The other fields are those of the operation `license.checkout`."""
 
     is_new: bool
     grant: int
@@ -30,6 +32,8 @@ class SeatGrant:
     units: int
     unit: int
     token: int
+    limited_by: str | None = None
+    latest_end_ms: int | None = None
 
     @property
     def is_emergency(self) -> bool:
@@ -73,7 +77,8 @@ class Seat:
             raise ValueError(f"duration_ms: {duration_ms!r}, expected {DURATION_MIN_MS} to {DURATION_MAX_MS}")
         about = {} if self._about is None else {"about": self._about}
         result = yield from self._ask("seat.acquire", {**self._identity, **about, "durationMs": math.ceil(duration_ms)})
-        return SeatGrant(result["isNew"], *(result[name] for name in ("grant", "product", "status", "units", "unit", "token")))
+        names = ("isNew", "grant", "product", "status", "units", "unit", "token", "limitedBy", "latestEndMs")
+        return SeatGrant(*map(result.get, names))
 
     @call
     def release(self) -> Steps[bool]:

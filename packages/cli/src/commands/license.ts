@@ -171,6 +171,7 @@ async function grants(context: Context, options: HolderOptions): Promise<void> {
         client: (each) => each.client,
         address: (each) => each.address,
         since: (each) => formatMoment(each.sinceMs),
+        until: (each) => each.endsMs && formatMoment(each.endsMs),
       }),
       { minor: ['status', 'host', 'since', 'name', 'units', 'company', 'branch'] },
     )

@@ -36,6 +36,13 @@ export interface SeatGrant {
   readonly token: number
   /** True if the seat was granted in emergency mode, without the cluster. `grant`, `unit` and `token` are then 0. */
   readonly isEmergency: boolean
+  /**
+   * Present if the license no longer covers the seat, so that it will end at `latestEndMs` although it is in use. It is the
+   * cause: `expired`, `restricted`, `notInContract`, `exhausted`, `metricExceeded` or `notAssigned`. Warn the user.
+   */
+  readonly limitedBy?: string | undefined
+  /** With `limitedBy`: the time beyond which no `acquire` extends the seat, in milliseconds since 1970. */
+  readonly latestEndMs?: number | undefined
 }
 
 type SeatRequest = RequestOf<'seat.acquire'> | RequestOf<'seat.release'>
@@ -71,7 +78,7 @@ export class Seat {
 
   /**
    * Takes the license, or keeps it if the user has the seat already. The seat then ends `durationMs` from now: at least
-   * 1 s, and at most 7 days. Call it for each request of the user. After an error other than a refusal, the seat may be
+   * 1 s, and at most 7 days. It ends earlier if the result has `limitedBy`. Call it for each request of the user. After an error other than a refusal, the seat may be
    * held.
    *
    * @throws RefusedError `exhausted`, `coolDown` and the other refusals of a license

@@ -24,6 +24,7 @@ import {
   licenseValidated,
 } from './license/duties.ts'
 import { keyInstalled } from './license/install.ts'
+import { followLapses } from './license/lapses.ts'
 import { siteLent } from './license/site.ts'
 import {
   leaderPlanned,
@@ -59,11 +60,14 @@ const leaderStart: Duty<'leader.start'> = ({ core }, { nonce, isRestart }) => {
  * Raises the cluster's feature level once all members support the new level, and adapts the stored state to that level.
  */
 const levelRaised: Duty<'level.raised'> = (state, { level }) => {
-  const { core, hardlocks } = state
+  const { core, hardlocks, licenses } = state
   if (level > core.level) {
     if (core.level < GAP_RULES_LEVEL && level >= GAP_RULES_LEVEL) convertGapReasons(state)
     core.level = level
     hardlocks.followLevel()
+    if (licenses.validity.exists) licenses.validity.refresh()
+    licenses.bindSessions()
+    followLapses(licenses)
   }
   return { ok: true, value: { level: core.level } }
 }

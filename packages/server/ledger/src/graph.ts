@@ -63,6 +63,11 @@ export class Session implements Row {
   readonly isKeeper: boolean
   /** True if this session is a keeper of seats (licenses), and false if it keeps leases (locks) or is no keeper. */
   readonly keepsSeats: boolean
+  /**
+   * True if the client asked for production, and got the type development because the license key has no other units. The
+   * session returns to production with a key that has such units.
+   */
+  isDiverted: boolean
   /** The cluster time before which the session does not expire. 0 if the session has no minimum life. */
   livesUntilMs = 0
   generation = 1
@@ -138,6 +143,7 @@ export class Session implements Row {
     this.codesMax = fields.codesMax
     this.openedMs = fields.openedMs
     this.detached = fields.detached ?? false
+    this.isDiverted = fields.isDiverted ?? false
     this.keepsSeats = fields.key.startsWith(SEATS_KEY_PREFIX)
     this.isKeeper = this.keepsSeats || fields.key.startsWith(LEASES_KEY_PREFIX)
   }
@@ -200,6 +206,7 @@ export class Session implements Row {
       ...(this.rights && { rights: this.rights }),
       ...(this.credential && { credential: this.credential }),
       ...(this.detached && { detached: true }),
+      ...(this.isDiverted && { isDiverted: true }),
       ...(this.livesUntilMs > 0 && { livesUntilMs: this.livesUntilMs }),
       ...(this.keptOrder > 0 && { keptOrder: this.keptOrder }),
       ...(this.isEnding && { isEnding: true }),
@@ -208,6 +215,7 @@ export class Session implements Row {
 }
 
 export type SessionFields = {
+  readonly isDiverted?: boolean | undefined
   readonly id: number
   readonly key: string
   readonly namespace: string

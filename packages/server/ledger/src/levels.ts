@@ -30,3 +30,12 @@ export const SECOND_DATABASE_LEVEL = 10
  * be exported, the gaps of a restore get the date of its backup, and `replace` also declares the numbers of a jump.
  */
 export const GAP_RULES_LEVEL = 10
+
+/**
+ * From this feature level on, a seat (a timed license grant) ends while the cluster is off and is not extended under a key
+ * that no longer covers it. Refusals name its end.
+ */
+export const SEAT_ENDS_LEVEL = 10
+
+/** From this feature level on, a key that has only development units also serves the sessions that ask for production. */
+export const DEVELOPMENT_KEY_LEVEL = 10

@@ -66,7 +66,10 @@ export class State {
    * @param takeOver the function of `license/take-over.ts` that runs when a license key comes into force. It is passed
    *   in to avoid a circular import.
    */
-  constructor(core: Core, takeOver: (licenses: Licenses, history: History, key: LicenseKey) => void) {
+  constructor(
+    core: Core,
+    takeOver: (licenses: Licenses, history: History, key: LicenseKey, sinceMs: number) => void,
+  ) {
     this.core = core
     this.hardlocks = new Hardlocks(core)
     this.activation = new Activation(core)
@@ -87,7 +90,7 @@ export class State {
       this.incidents.hit('users.unserved', session, product, [user])
     this.licenses.denials.onRefusal = (session, cause, user) =>
       this.incidents.hit('users.refused', session, cause, [user])
-    this.licenses.validity.onTakeOver = (key) => takeOver(this.licenses, this.history, key)
+    this.licenses.validity.onTakeOver = (key, sinceMs) => takeOver(this.licenses, this.history, key, sinceMs)
     this.members = new Members(core, this.history)
   }
 

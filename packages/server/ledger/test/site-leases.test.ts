@@ -109,6 +109,28 @@ t.test('a user who has kept a unit beyond the lease cannot borrow it', async (t)
   t.equal(site.lend('ana', HOUR_MS), site.wallMs + HOUR_MS)
 })
 
+t.test('a lost link does not limit the seats of a site, also when its key is refreshed', async (t) => {
+  const { site } = places({}, 1)
+  const seat = {
+    op: 'seat.acquire',
+    feature: '',
+    product: 1,
+    user: 'ana',
+    group: '',
+    company: '',
+    host: '',
+  } as const
+  site.lease(1)
+  site.admin.do({ ...seat, durationMs: 7 * DAY_MS })
+  site.wait(2 * DAY_MS)
+  site.install(siteKey('curitiba', {}, { serial: 2 }))
+  site.calendar(site.wallMs)
+  t.match(site.admin.do({ ...seat, durationMs: 7 * DAY_MS }), {
+    ok: true,
+    value: { isNew: false, limitedBy: undefined },
+  })
+})
+
 t.test('a site keeps the unit that a loan needs, also if another one is free', async (t) => {
   const { site } = places()
   site.lease(2, HOUR_MS)

@@ -23,6 +23,10 @@ export class Catalog {
   hasGroups = false
   /** True if user names are case-sensitive, so that `ANA` and `ana` are two users. */
   isCaseSensitive = false
+  /** True if the license key is that of a site, which leases its production units from the customer's central cluster. */
+  isOfSite = false
+  /** True if all units of the license key are development units, and the key assigns no type to a namespace. */
+  isOnlyForDevelopment = false
   /**
    * A cache of the pool lists that `poolsOf` and `poolsOfGroup` have computed. It is cleared when pools or features
    * change.
@@ -51,7 +55,14 @@ export class Catalog {
    * Loads the features, modules and namespace settings of a license key. The pools of the key's products must already
    * exist.
    */
-  read({ features, modules = [], namespaces = [], caseSensitiveUsers = false }: LicenseKey): void {
+  read({
+    features,
+    modules = [],
+    namespaces = [],
+    caseSensitiveUsers = false,
+    delegation,
+  }: LicenseKey): void {
+    this.isOfSite = delegation !== undefined
     this.isCaseSensitive = caseSensitiveUsers
     this.features.clear()
     for (const feature of features) this.features.set(feature.id, feature)
@@ -61,6 +72,14 @@ export class Catalog {
     this.#namespaces.clear()
     for (const { namespace, installation } of namespaces) this.#namespaces.set(namespace, installation)
     this.arrange()
+    const specs = this.poolList.flatMap(({ listed, spec }) =>
+      listed && spec.nature !== 'enabling' ? [spec] : [],
+    )
+    this.isOnlyForDevelopment =
+      !this.isOfSite &&
+      !this.bindsNamespaces &&
+      specs.some(({ development }) => development > 0) &&
+      specs.every((spec) => spec.production === 0 && (spec.inDevelopment || !spec.inProduction))
   }
 
   /** True if the license key assigns installation types (production, homologation or development) to namespaces. */

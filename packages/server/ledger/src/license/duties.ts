@@ -2,8 +2,10 @@ import { expect } from '@tranca/messages'
 import { REASON_LENGTH_MAX } from '../limits.ts'
 import type { Duty } from '../operation.ts'
 import { DONE, invalid, refuse } from '../result.ts'
+import { followLapses } from './lapses.ts'
 import { followCalendar, loanById, loanByTicket } from './lend.ts'
 import { followSuccessions, successionRefusal } from './successions.ts'
+import { ageTimedGrants } from './timed-grant-ends.ts'
 import { noteDay } from './unmet-demand.ts'
 import { waitingFor } from './waiting.ts'
 
@@ -14,8 +16,10 @@ import { waitingFor } from './waiting.ts'
 export const licenseCalendar: Duty<'license.calendar'> = ({ licenses }, { wallMs }) => {
   const { validity } = licenses
   if (!isInstant(wallMs)) return invalid('wallMs', wallMs, expect('instant'))
+  ageTimedGrants(licenses, wallMs - validity.clocksMs())
   const accepted = validity.tell(wallMs)
   followCalendar(licenses)
+  followLapses(licenses)
   if (accepted) licenses.forgetOld()
   noteDay(licenses, waitingFor(licenses))
   return { ok: true, value: { accepted, calendarMs: validity.nowMs(), validity: validity.state } }

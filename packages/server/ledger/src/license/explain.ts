@@ -2,6 +2,7 @@ import { isShortage } from '@tranca/license-key'
 import { expect, expecting } from '@tranca/messages'
 import type { LedgerCause } from '@tranca/protocol'
 import type { DenialView, LicenseHolder, LicenseRule, LicenseTried } from '../contract.ts'
+import { SEAT_ENDS_LEVEL } from '../levels.ts'
 import { LICENSE_HOLDERS_SHOWN_MAX } from '../limits.ts'
 import { type Detail, type Refusal, refuse } from '../result.ts'
 import type { LicenseRequest } from './asked.ts'
@@ -13,6 +14,7 @@ import { requestFieldsOf, type Subject } from './rules.ts'
 import type { Seat } from './seat.ts'
 import { noteShortage } from './site-demand.ts'
 import { hasLeaseEnded } from './site-leases.ts'
+import { endField } from './timed-grant-ends.ts'
 import { noteUnmet } from './unmet-demand.ts'
 import type { PoolVerdict } from './verdict.ts'
 
@@ -148,7 +150,7 @@ export function explain(
       feature: asked.feature,
       tried,
       ...(rule === undefined ? {} : { rule }),
-      holders: holdersOf(looked),
+      holders: holdersOf(licenses, looked),
       ...(cause === 'invalid' && pool !== undefined ? missingPart(asked, pool) : {}),
       queued: (queuing ?? pool)?.queue.size ?? 0,
       ...(queuing === undefined ? {} : { place: queuing.queue.placeOf(asked.priority, self) }),
@@ -291,7 +293,7 @@ function unknown(product: number): LicenseTried {
   }
 }
 
-function holdersOf(looked: readonly WaitablePool[]): LicenseHolder[] {
+function holdersOf(licenses: Licenses, looked: readonly WaitablePool[]): LicenseHolder[] {
   const holders: LicenseHolder[] = []
   for (const { pool, limited } of looked) {
     const seenMax = limited === undefined ? SEATS_SEEN_MAX : SEATS_COMPARED_MAX
@@ -302,7 +304,7 @@ function holdersOf(looked: readonly WaitablePool[]): LicenseHolder[] {
       seen += 1
       if (seat.state === 'resting' || limited?.counts(seat.subject) === false) continue
       left -= seat.units
-      holders.push(holderOf(pool, seat))
+      holders.push(holderOf(licenses, pool, seat))
     }
   }
   return holders
@@ -312,7 +314,7 @@ function holdersOf(looked: readonly WaitablePool[]): LicenseHolder[] {
  * Describes the holder of a seat (the units of one consumer). If the seat has no grant, because it is only kept,
  * assigned or borrowed, the session, client and owner are empty.
  */
-function holderOf(pool: Pool, seat: Seat): LicenseHolder {
+function holderOf(licenses: Licenses, pool: Pool, seat: Seat): LicenseHolder {
   const grant = seat.firstGrant
   const session = grant?.owner.session
   const { user, group, host } = grant?.subject ?? seat.subject
@@ -325,6 +327,7 @@ function holderOf(pool: Pool, seat: Seat): LicenseHolder {
     host,
     sinceMs: grant?.sinceMs ?? seat.sinceMs,
     product: pool.product,
+    ...(grant && licenses.core.level >= SEAT_ENDS_LEVEL && endField(licenses, grant)),
   }
 }
 
@@ -338,8 +341,11 @@ function earliestFreeMs(
   let earliest: number | undefined
   if (cause === 'coolDown' && pool !== undefined) earliest = asked.coolDownEndIn(pool)
   for (const { pool } of looked) {
-    const next = pool.dues.nextDeadlineMs()
-    if (next !== undefined && (earliest === undefined || next < earliest)) earliest = next
+    // The end of a named user's timed grant frees no unit, because the unit stays assigned.
+    const timedMs =
+      pool.hasUnits && core.level >= SEAT_ENDS_LEVEL ? pool.timedEnds.nextDeadlineMs() : undefined
+    for (const next of [pool.dues.nextDeadlineMs(), timedMs])
+      if (next !== undefined && (earliest === undefined || next < earliest)) earliest = next
   }
   return earliest === undefined ? undefined : earliest - core.timeMs
 }

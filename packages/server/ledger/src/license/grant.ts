@@ -35,6 +35,10 @@ export class Grant extends Holding implements Row {
   readonly module: number | undefined
   readonly about: About | undefined
   idle: Deadline | undefined = undefined
+  /** Only for a timed grant: its entry in `pool.timedEnds`. */
+  listedEnd: Deadline | undefined = undefined
+  /** Only for a timed grant: the calendar time since which the license key has lacked its product, feature or module. */
+  lapsedMs: number | undefined = undefined
   /** The wall-clock time at which the grant was last renewed. Undefined if it never was. */
   renewedMs: number | undefined = undefined
   /**
@@ -123,6 +127,7 @@ export class Grant extends Holding implements Row {
       ...(this.module !== undefined && { module: this.module }),
       ...(this.about !== undefined && { about: this.about }),
       ...(this.renewedMs !== undefined && { renewedMs: this.renewedMs }),
+      ...(this.lapsedMs !== undefined && { lapsedMs: this.lapsedMs }),
       ...(this.worked !== undefined && { worked: this.worked }),
       ...requestFieldsOf(subject),
     }

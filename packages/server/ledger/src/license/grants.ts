@@ -180,6 +180,7 @@ export class Grants {
     const { pool, owner, seat } = grant
     const { session } = owner
     this.disarmIdle(grant)
+    if (grant.listedEnd !== undefined) pool.timedEnds.clear(grant.listedEnd)
     this.table.delete(grant)
     session.grantCount -= 1
     countStatus(grant, -1)

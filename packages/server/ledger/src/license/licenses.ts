@@ -2,6 +2,7 @@ import type { Installation } from '../contract.ts'
 import type { Core } from '../core.ts'
 import type { Waiter } from '../graph.ts'
 import type { Hardlocks } from '../hardlock/hardlocks.ts'
+import { DEVELOPMENT_KEY_LEVEL } from '../levels.ts'
 import type { Sessions } from '../session/sessions.ts'
 import type { Users } from '../user/users.ts'
 import type { Waiters } from '../wait/waiters.ts'
@@ -97,7 +98,20 @@ export class Licenses {
    * key can override `said`, the type that the client requested.
    */
   installationOf(namespace: string, said: Installation): Installation {
+    if (this.diverts(said)) return 'development'
     return this.catalog.soleInstallation ?? this.catalog.installationOf(namespace, said)
+  }
+
+  /** Returns true if a client that requests this installation type gets development, because the key has no other units. */
+  diverts(said: Installation): boolean {
+    return (
+      said === 'production' && this.catalog.isOnlyForDevelopment && this.core.level >= DEVELOPMENT_KEY_LEVEL
+    )
+  }
+
+  /** The installation type that the cluster exists for: production, unless the key has only units of another type. */
+  get mainInstallation(): Installation {
+    return this.diverts('production') ? 'development' : (this.catalog.soleInstallation ?? 'production')
   }
 
   /**
@@ -106,9 +120,11 @@ export class Licenses {
    */
   bindSessions(): void {
     for (const session of this.sessions.table.values()) {
-      const installation = this.installationOf(session.namespace, session.installation)
-      if (installation === session.installation) continue
+      const said = session.isDiverted ? 'production' : session.installation
+      const installation = this.installationOf(session.namespace, said)
+      if (installation === session.installation && this.diverts(said) === session.isDiverted) continue
       session.installation = installation
+      session.isDiverted = this.diverts(said)
       this.core.rows.mark(session)
     }
   }

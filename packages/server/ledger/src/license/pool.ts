@@ -130,6 +130,13 @@ export class Pool implements Row, WaitQueue {
   readonly coolDowns = new Map<string, CoolDown>()
   /** The timers that may free license units of this pool. A refusal reports the earliest one as `earliestFreeMs`. */
   readonly dues = new Timers()
+  /** The ends of the pool's timed grants, which a refusal also considers for `earliestFreeMs`. They never fire. */
+  readonly timedEnds = new Timers()
+  /**
+   * The calendar time since which more units are in use than the license key allows. It may be outdated once the use
+   * fits again.
+   */
+  lapsedMs: number | undefined = undefined
   readonly accounts = new HashTable<Account>()
   touched = false
   dirtyAt = -1
@@ -266,6 +273,7 @@ export class Pool implements Row, WaitQueue {
           ([company, { value, atMs, by }]) => [company, value, atMs, by] as const,
         ),
       }),
+      ...(this.lapsedMs !== undefined && { lapsedMs: this.lapsedMs }),
       ...(reporters.length > 0 && { reporters }),
     }
   }

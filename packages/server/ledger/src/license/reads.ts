@@ -21,6 +21,7 @@ import type { Licenses } from './licenses.ts'
 import { ownSeat } from './own-seat.ts'
 import { INSTALLATIONS, type Pool, poolId } from './pool.ts'
 import { requestFieldsOf } from './rules.ts'
+import { endField } from './timed-grant-ends.ts'
 import { poolsOfPart } from './usage-part.ts'
 import { type Running, usageReport } from './usage-report.ts'
 
@@ -102,7 +103,8 @@ export const licenseGrants: Read<'license.grants'> = ({ licenses }, request, _na
   return { ok: true, value: { grants: views } }
 }
 
-function grantView({ core, grants }: Licenses, grant: Grant): GrantView {
+function grantView(licenses: Licenses, grant: Grant): GrantView {
+  const { core, grants } = licenses
   const { pool, seat, owner, subject, idle, taken } = grant
   const { session } = owner
   return {
@@ -132,6 +134,7 @@ function grantView({ core, grants }: Licenses, grant: Grant): GrantView {
     ...(taken === undefined ? {} : { taken: taken.size }),
     ...(grant.activeMs !== undefined && { renewedMs: grant.activeMs }),
     ...(session.isKeeper && { isSeat: true }),
+    ...endField(licenses, grant),
   }
 }
 

@@ -1,5 +1,6 @@
 import { diffKeys, type LicenseKey } from '@tranca/license-key'
 import type { ResultOf } from '@tranca/protocol'
+import { followLapses } from './lapses.ts'
 import type { Licenses } from './licenses.ts'
 import { followMetric } from './metric.ts'
 import { INSTALLATIONS, type Pool } from './pool.ts'
@@ -12,8 +13,13 @@ export type Changes = Pick<
   'added' | 'removed' | 'changed' | 'reducedBelowUse' | 'quantities'
 >
 
-/** Creates, updates and removes pools so that they match a license key, and returns what has changed. */
-export function replaceCatalog(licenses: Licenses, key: LicenseKey): Changes {
+/**
+ * Creates, updates and removes pools so that they match a license key, and returns what has changed.
+ *
+ * @param sinceMs the calendar time from which the key applies, if that was before now
+ */
+export function replaceCatalog(licenses: Licenses, key: LicenseKey, sinceMs?: number): Changes {
+  followLapses(licenses)
   const { core } = licenses
   const added: number[] = []
   const removed: number[] = []
@@ -56,6 +62,7 @@ export function replaceCatalog(licenses: Licenses, key: LicenseKey): Changes {
     const { product, installation, used } = pool
     reducedBelowUse.push({ product, installation, used, total: pool.listed ? pool.total : 0 })
   }
+  followLapses(licenses, sinceMs)
   joinQueues(licenses, waiting)
   noteDay(licenses, waitingFor(licenses))
   return {

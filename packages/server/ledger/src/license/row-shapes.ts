@@ -78,6 +78,7 @@ export const validityShape = rowOf({
    * The time on the ledger's calendar at which the schedule of license keys was last evaluated to choose the key in
    * force.
    */
+  lapsedMs: optional(ms),
   plannedMs: optional(ms),
   restriction: text,
   state: oneOf('unlicensed', 'valid', 'contingency', 'expired', 'restricted', 'emergency'),
@@ -175,6 +176,7 @@ export const poolShape = rowOf({
   lastUnit: count,
   metric: count,
   peaks: record(peaks),
+  lapsedMs: optional(ms),
   metrics: optional(list(tuple(text, count, ms, optional(text)))),
   reporters: optional(list(reporter)),
 })
@@ -284,6 +286,7 @@ export const grantShape = rowOf({
   module: optional(count),
   about: optional(about),
   renewedMs: optional(ms),
+  lapsedMs: optional(ms),
   worked: optional(times),
 })
 export type GrantRow = TypeOf<typeof grantShape>

@@ -1,6 +1,7 @@
 import type { SessionCommand } from '../operation.ts'
 import { READY, refuse } from '../result.ts'
 import type { Grant } from './grant.ts'
+import { followLapses } from './lapses.ts'
 import type { Licenses } from './licenses.ts'
 import { checkRules, checkUsageDays } from './rules.ts'
 import { refuseExcluded } from './waiting.ts'
@@ -30,7 +31,9 @@ export const licenseRules: SessionCommand<'license.rules'> = {
     // because it would write a row for each hour of each unit in use.
     if (book.usageDays === 0) licenses.settleUsage()
     book.replace(core, { version, rules, usageDays: usageDays ?? book.usageDays, by: session.who })
+    followLapses(licenses)
     for (const pool of licenses.catalog.poolList) licenses.refit(pool)
+    followLapses(licenses)
     core.emitValue('license.rules', session.namespace, '', session.id, '', String(version))
     history.write('license.rules', { by: session.who, value: String(version) })
     licenses.forgetOld()

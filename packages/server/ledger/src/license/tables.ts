@@ -43,6 +43,7 @@ import {
 import { subjectIn } from './rules.ts'
 import { Seat } from './seat.ts'
 import { Site } from './sites.ts'
+import { listEnd } from './timed-grant-ends.ts'
 
 /** The table of installed license keys and emergency keys, in the order in which they were installed. */
 export const keyTable: Table<'i', KeyRow> = {
@@ -143,6 +144,7 @@ export const poolTable: Table<'p', PoolRow> = {
       pool.listed = spec !== undefined
       pool.lastUnit = row.lastUnit
       pool.metric = row.metric
+      pool.lapsedMs = row.lapsedMs
       for (const [company, value, atMs, by = ''] of row.metrics ?? []) {
         pool.metrics.set(company, { value, atMs, by })
       }
@@ -167,6 +169,7 @@ function countRestored(licenses: Licenses): void {
     pool.peaks.nowUnits = pool.consumption
     pool.peaks.nowConnections = pool.connections
   }
+  for (const grant of licenses.grants.table) listEnd(grant)
   const { overall, units } = licenses.tally
   overall.meter.nowUnits = units
   overall.meter.nowConnections = licenses.grants.table.size
@@ -299,6 +302,7 @@ export const grantTable: Table<'d', GrantRow> = {
       const grant = new Grant(owner, Number(key), pool, seats.get(row.seat), fields)
       grant.renewedMs = row.renewedMs
       grant.worked = row.worked
+      grant.lapsedMs = row.lapsedMs
       if (row.taken !== undefined) grant.taken = new Set(row.taken)
       if (row.idleAtMs >= 0) licenses.grants.armIdle(grant, row.idleAtMs)
       grant.stored = true

@@ -8,10 +8,10 @@ import { replaceCatalog } from './replace-catalog.ts'
  * Applies a scheduled change of the license to the pools. It is called when the calendar reaches the first day of
  * another license key, or a day on which temporary extra units begin or end.
  */
-export function takeOver(licenses: Licenses, history: History, key: LicenseKey): void {
+export function takeOver(licenses: Licenses, history: History, key: LicenseKey, sinceMs: number): void {
   const value = String(key.serial)
   const isSameKey = key.serial === licenses.validity.key?.serial
-  replaceCatalog(licenses, key)
+  replaceCatalog(licenses, key, sinceMs)
   followCalendar(licenses)
   history.write(isSameKey ? 'license.extraUnits' : 'license.keyInForce', { value })
   licenses.core.emitReason('license.key', '', '', 0, '', value, key.kind)

@@ -3,6 +3,7 @@ import { pageSize } from '../names.ts'
 import type { Read } from '../operation.ts'
 import { refuse } from '../result.ts'
 import { keepersFor } from '../session/keepers.ts'
+import { endField } from './timed-grant-ends.ts'
 
 // The reads with which an application shows who is signed in, and how many more users can sign in.
 
@@ -13,14 +14,13 @@ export const seatList: Read<'seat.list'> = ({ core, licenses, sessions }, reques
   const max = pageSize(request.limit, core.limits.listMax)
   const seats: ResultOf<'seat.list'>['seats'][number][] = []
   let next = 0
-  for (const { order, owner, pool, subject, status, about, sinceMs } of licenses.grants.table.from(
-    request.after,
-  )) {
+  for (const grant of licenses.grants.table.from(request.after)) {
+    const { order, owner, pool, subject, status, about, sinceMs } = grant
     if (!keepers.includes(owner.session)) continue
     if (request.product !== undefined && pool.product !== request.product) continue
     if (seats.length === max) return { ok: true, value: { seats, next } }
     const { user, group, company, host } = subject
-    const endsMs = core.wallMs + owner.session.leases.get(owner.name)!.deadlineMs - core.timeMs
+    const endsMs = endField(licenses, grant).endsMs!
     seats.push({
       ...{ user, group, company, host, product: pool.product, status, sinceMs, endsMs },
       ...(about?.userName !== undefined && { userName: about.userName }),

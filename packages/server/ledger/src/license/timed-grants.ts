@@ -5,11 +5,16 @@ import { NAME_LENGTH_MAX, SEAT_MS_MAX, SEAT_MS_MIN } from '../limits.ts'
 import type { SessionCommand } from '../operation.ts'
 import { type Found, invalid, type Refusal } from '../result.ts'
 import { closeKeeperIfEmpty, keepersFor, openSeatKeeper } from '../session/keepers.ts'
-import { endLease, setLease } from '../session/leases.ts'
+import { endLease } from '../session/leases.ts'
 import type { State } from '../state.ts'
 import type { LicenseRequest } from './asked.ts'
 import { checkCheckout, giveTo, grantedFields, isWhole, lookAtCheckout } from './checkout.ts'
+import { deny } from './explain.ts'
 import type { Grant } from './grant.ts'
+import { type Lapse, lapseOf } from './lapses.ts'
+import { ownSeat } from './own-seat.ts'
+import type { Seat } from './seat.ts'
+import { endOf, setEnd } from './timed-grant-ends.ts'
 
 // `seat.acquire` and `seat.release` take and end a seat: a license that a user keeps for a fixed time, whether or not a
 // program runs. The ledger calls it a timed grant, and stores it as an ordinary license grant in a session that the
@@ -38,6 +43,7 @@ interface Located extends Found {
 interface Acquirable extends Located {
   /** The request for a license, which has passed all checks. Undefined if the user already holds the license. */
   readonly asked?: LicenseRequest
+  readonly lapse: Lapse | undefined
 }
 
 export const seatAcquire: SessionCommand<'seat.acquire', Acquirable> = {
@@ -46,20 +52,48 @@ export const seatAcquire: SessionCommand<'seat.acquire', Acquirable> = {
     if (!isWhole(durationMs, SEAT_MS_MIN, SEAT_MS_MAX))
       return invalid('durationMs', durationMs, expect('range', { min: SEAT_MS_MIN, max: SEAT_MS_MAX }))
     const found = locate(state, session, request)
-    if (!found.ok || found.grant !== undefined) return found
+    if (!found.ok) return found
+    const { licenses, core } = state
+    const { grant } = found
+    if (grant !== undefined)
+      return { ...found, lapse: notBefore(lapseOf(licenses, grant.pool, grant.seat, grant), endOf(grant)!) }
     // Evaluate the license check-out in the caller's session, and not in the internal session that will hold the seat.
     // The record of a refusal then names the program that asked.
-    const asked = lookAtCheckout(state.licenses, session, checkoutOfSeat(request, found.owner), true)
-    return asked.ok ? { ...found, asked } : asked
+    const asked = lookAtCheckout(licenses, session, checkoutOfSeat(request, found.owner), true)
+    if (!asked.ok) return asked
+    // A new seat that shares its user's unit is granted even above the total. It must not outlast the limit of that unit's
+    // other seats, or a user could keep the unit for ever by taking two seats in turn.
+    const pool = asked.chosen!
+    const shared = ownSeat(pool, asked)
+    let lapse = lapseOf(licenses, pool, shared)
+    if (lapse !== undefined) lapse = notBefore(lapse, latestEndOf(shared))
+    if (lapse === undefined || lapse.untilMs > core.timeMs) return { ...found, asked, lapse }
+    return deny(licenses, asked, [pool.product], { as: lapse.cause })
   },
 
   take({ core, licenses, sessions }, session, { durationMs }, found) {
+    const { lapse } = found
     const keeper = found.keeper ?? keepersFor(sessions, session)[0] ?? openSeatKeeper(sessions, session)
     const grant = found.grant ?? giveTo(licenses, found.asked!, keeper.owner(found.owner))
     if (found.grant !== undefined) licenses.grants.renew(grant)
-    setLease(core, keeper, found.owner, { leaseMs: durationMs, deadlineMs: core.timeMs + durationMs })
-    return { ok: true, value: { ...grantedFields(grant), isNew: found.grant === undefined } }
+    const endMs = Math.min(core.timeMs + durationMs, lapse?.untilMs ?? Number.POSITIVE_INFINITY)
+    setEnd(licenses, grant, durationMs, endMs)
+    const limit = lapse && { limitedBy: lapse.cause, latestEndMs: core.wallMs + lapse.untilMs - core.timeMs }
+    return { ok: true, value: { ...grantedFields(grant), isNew: found.grant === undefined, ...limit } }
   },
+}
+
+/** Moves the limit of a lapse to `grantedMs`, an end that was granted earlier, if that is later. */
+function notBefore(lapse: Lapse | undefined, grantedMs: number): Lapse | undefined {
+  return lapse && { cause: lapse.cause, untilMs: Math.max(lapse.untilMs, grantedMs) }
+}
+
+/** Returns the cluster time at which the last timed grant on these counted units ends, or 0 if they have none. */
+function latestEndOf(units: Seat | undefined): number {
+  let latestMs = 0
+  for (let grant = units?.firstGrant; grant !== undefined; grant = grant.nextOfSeat)
+    latestMs = Math.max(latestMs, endOf(grant) ?? 0)
+  return latestMs
 }
 
 export const seatRelease: SessionCommand<'seat.release', Located> = {

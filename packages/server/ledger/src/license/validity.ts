@@ -12,6 +12,7 @@ import type { LedgerCause, ResultOf } from '@tranca/protocol'
 import type { KeyView } from '../contract.ts'
 import type { Core } from '../core.ts'
 import type { Hardlocks } from '../hardlock/hardlocks.ts'
+import { SEAT_ENDS_LEVEL } from '../levels.ts'
 import type { Row, RowKey } from '../rows.ts'
 import { Calendar } from './calendar.ts'
 import { Deadline } from './deadline.ts'
@@ -43,9 +44,9 @@ export class Validity implements Row {
   key: LicenseKey | undefined = undefined
   /**
    * The callback that runs just before `key` changes because the calendar has reached another license key or other
-   * quantities.
+   * quantities. `sinceMs` is the calendar time of that change, which may have passed while the cluster was off.
    */
-  onTakeOver: (key: LicenseKey) => void = () => {}
+  onTakeOver: (key: LicenseKey, sinceMs: number) => void = () => {}
   #plan: KeyPlan | undefined = undefined
   emergency: EmergencyKey | undefined = undefined
   readonly #calendar: Calendar
@@ -79,6 +80,8 @@ export class Validity implements Row {
   #state: ValidityState = 'unlicensed'
   #reason = ''
   #endMs = 0
+  /** The calendar time since which the license has been expired or restricted. Undefined while it is neither. */
+  lapsedMs: number | undefined = undefined
   #deadline: Deadline | undefined = undefined
   dirtyAt = -1
   stored = false
@@ -310,7 +313,7 @@ export class Validity implements Row {
     const isOtherKey =
       key.serial !== serial || (before !== undefined && before.period.key !== plan.period.key)
     if (isOtherKey || key.products.some(({ quantity }, at) => quantity !== products[at]?.quantity))
-      this.onTakeOver(key)
+      this.onTakeOver(key, Math.max(plan.period.startMs, before?.atMs ?? plan.atMs))
     // When another license key comes into force, give the leader a short time to prove its hardlock (USB or TPM key)
     // again. Even a leader that was just elected has proved it only for the previous license key.
     if (isOtherKey && key.hardlock !== undefined) this.#hardlocks.excuse()
@@ -407,6 +410,7 @@ export class Validity implements Row {
     const couldNot = this.refusal() !== undefined
     this.#followSchedule()
     const nextMs = this.#updateState()
+    if (core.level >= SEAT_ENDS_LEVEL) this.lapsedMs = this.#lapseBeganMs()
     if (this.#deadline !== undefined) core.timers.clear(this.#deadline)
     this.#deadline = undefined
     if (nextMs !== undefined) this.#arm(core.timeMs + Math.min(nextMs - this.nowMs(), DAY_MS))
@@ -417,6 +421,14 @@ export class Validity implements Row {
     core.rows.mark(this)
     core.emitReason('license.validity', '', '', 0, '', this.#state, this.#reason)
     if (couldNot && this.refusal() === undefined) this.#changed()
+  }
+
+  #lapseBeganMs(): number | undefined {
+    const now = this.nowMs()
+    if (this.#state !== 'expired' && this.#state !== 'restricted') return undefined
+    const emergencyEndMs = this.emergency ? validityAt(this.emergency, now).endMs : 0
+    const beganMs = this.#state === 'expired' ? Math.max(this.#endMs, emergencyEndMs) : now
+    return Math.min(this.lapsedMs ?? beganMs, now)
   }
 
   #arm(deadlineMs: number): void {
@@ -516,6 +528,7 @@ export class Validity implements Row {
       ...(this.#usageTerms !== '' && { usageTerms: this.#usageTerms }),
       ...(this.#undistributed !== undefined && { undistributed: this.#undistributed }),
       ...(this.#successions.length > 0 && { successions: this.#successions }),
+      ...(this.lapsedMs !== undefined && { lapsedMs: this.lapsedMs }),
       ...(this.#plan !== undefined && { plannedMs: this.#plan.atMs }),
     }
   }
@@ -537,6 +550,7 @@ export class Validity implements Row {
     this.#state = row.state
     this.#reason = row.reason
     this.#endMs = row.endMs
+    this.lapsedMs = row.lapsedMs
     if (row.plannedMs !== undefined) {
       this.#plan = KeyPlan.of(this.licenseKeys(this.key?.installationId), row.plannedMs)
       this.key = this.#plan?.effectiveKey() ?? this.key

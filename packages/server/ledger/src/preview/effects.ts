@@ -17,6 +17,8 @@ export class Affected {
   #origins = new Map<string, { readonly reason: Reason; readonly count: number }>()
   #count = 0
   #units = 0
+  /** What happens to the timed grants of these holders, which are renewed without a new sign-in. */
+  seats: 'end' | 'stay' | undefined
 
   constructor(what: Reason & Pick<Effect, 'outcome' | 'installation'>, namesMax: number) {
     this.#what = what
@@ -64,6 +66,7 @@ export class Affected {
   *merge(other: Affected): Steps {
     this.#count = Math.max(this.#count, other.#count)
     this.#units = Math.max(this.#units, other.#units)
+    this.seats ??= other.seats
     if (other.#origins.size > 0) this.#origins = other.#origins
     for (const [key, name] of other.#names) if (this.#names.size < this.#namesMax) this.#names.set(key, name)
     for (const id of other.#ids) {
@@ -76,7 +79,16 @@ export class Affected {
     const counts = { count: this.#count, among: this.#ids.size, units: this.#units }
     const { outcome, installation, ...refusal } = this.#what
     const reason = [...this.#origins.values()].sort((a, b) => b.count - a.count)[0]?.reason ?? refusal
-    return { outcome, installation, ...reason, ...counts, holders: [...this.#names.values()], already: false }
+    const holders = [...this.#names.values()]
+    return {
+      outcome,
+      installation,
+      ...reason,
+      ...counts,
+      holders,
+      already: false,
+      ...(this.seats && { seats: this.seats }),
+    }
   }
 }
 
@@ -114,10 +126,10 @@ export class Effects {
    * leave a unit free for the next holder. So of all holders with the same reason, only one counts as certainly
    * refused, and the others as possibly refused.
    */
-  addIfFirst(reason: Reason, holder: UnitHolder, units: number): void {
+  addIfFirst(reason: Reason, holder: UnitHolder, units: number): Affected {
     const group = this.groups.get(groupKey('refused', reason, holder))
-    if (group === undefined) this.add('refused', reason, holder, units)
-    else group.mayHit(holder)
+    group?.mayHit(holder)
+    return group ?? this.add('refused', reason, holder, units)
   }
 
   *merge(other: Effects): Steps {

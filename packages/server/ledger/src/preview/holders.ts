@@ -26,6 +26,8 @@ export interface SignIn extends UnitHolder {
   readonly request: RequestOf<'license.checkout'> | RequestOf<'license.lease'>
   /** The pool of the real ledger in which the holder currently has its unit. Set only for an existing check-out. */
   readonly held?: Pool
+  /** The holder's grant in the real ledger, if it is a timed grant (a seat, in the API). */
+  readonly timed?: Grant
 }
 
 /**
@@ -107,7 +109,15 @@ export function signInOfGrant(grant: Grant): SignIn {
     ...(module !== undefined && { module }),
     ...requestFieldsOf(subject),
   }
-  return { kind: 'grant', id, subject, session, request, held: pool }
+  return {
+    kind: 'grant',
+    id,
+    subject,
+    session,
+    request,
+    held: pool,
+    ...(session.keepsSeats && { timed: grant }),
+  }
 }
 
 export function signInOfWaiter({ asked, operation, order }: CheckoutWaiter): SignIn {

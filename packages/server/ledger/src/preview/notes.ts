@@ -46,7 +46,7 @@ export function* notesOn(licenses: Licenses, holders: Holders, change: LicenseCh
   }
   for (const { installation, isCounted, rules, product, spec, inForce: total } of catalog.poolList) {
     const units = rules?.unfilled ?? 0
-    if (units === 0 || !isCounted || installation !== (catalog.soleInstallation ?? 'production')) continue
+    if (units === 0 || !isCounted || installation !== licenses.mainInstallation) continue
     const code = units > total ? 'reserveBeyondTotal' : 'reserved'
     notes.push({ code, product, name: spec.name, units, total, left: Math.max(0, total - units) })
   }

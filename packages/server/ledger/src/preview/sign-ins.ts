@@ -6,12 +6,13 @@ import { resolveRequest } from '../license/consumer.ts'
 import { isWaitable } from '../license/explain.ts'
 import type { Grant } from '../license/grant.ts'
 import { judge, roomFor } from '../license/judge.ts'
+import { wouldLapse } from '../license/lapses.ts'
 import { licenseLease } from '../license/lease.ts'
 import type { Pool } from '../license/pool.ts'
 import { overMax } from '../license/rules.ts'
 import type { Refusal } from '../result.ts'
 import type { State } from '../state.ts'
-import { type Effects, reasonOf, triedBy } from './effects.ts'
+import { type Affected, type Effects, reasonOf, triedBy } from './effects.ts'
 import { type Holders, type SignIn, signInOfGrant, signInOfNamed, signInOfWaiter } from './holders.ts'
 import { Origins } from './origins.ts'
 import { Reserves } from './reserves.ts'
@@ -106,7 +107,11 @@ export class SignIns {
     const { request } = holder
     if (request.op !== 'license.checkout') return
     const found = licenseCheckout.look(this.#state, this.#sessionOf(holder), request)
-    if (!found.ok) this.#effects.addIfFirst(reasonOf(found), holder, request.units)
+    if (!found.ok) this.#noteSeat(this.#effects.addIfFirst(reasonOf(found), holder, request.units), holder)
+  }
+
+  #noteSeat(group: Affected, { timed }: SignIn): void {
+    if (timed && group.seats !== 'end') group.seats = wouldLapse(this.#state.licenses, timed) ? 'end' : 'stay'
   }
 
   /**
@@ -171,6 +176,7 @@ export class SignIns {
     const isShort = isWaitable(refusal.cause)
     const waits = isShort && holder.kind === 'waiter'
     const group = this.#effects.add(waits ? 'waits' : outcome, reasonOf(refusal), holder, units)
+    this.#noteSeat(group, holder)
     if (!isShort) return
     const asked = this.#askedBy(holder)
     // Use the user and group as the temporary ledger resolves them, because a new license key may put the holder into
@@ -203,8 +209,8 @@ export class SignIns {
     let session = this.#sessions.get(key)
     if (session === undefined) {
       session = new Session(real)
-      if (real.id !== 0)
-        session.installation = this.#state.licenses.installationOf(real.namespace, real.installation)
+      const said = real.isDiverted ? 'production' : real.installation
+      if (real.id !== 0) session.installation = this.#state.licenses.installationOf(real.namespace, said)
       this.#sessions.set(key, session)
     }
     return session

@@ -16,9 +16,12 @@ export function keepersFor({ keepers }: Sessions, { namespace, installation }: S
   return keepers.get(namespace)?.filter((keeper) => keeper.installation === installation) ?? []
 }
 
-export function openSeatKeeper(sessions: Sessions, { namespace, installation }: Session): Session {
+export function openSeatKeeper(
+  sessions: Sessions,
+  { namespace, installation, isDiverted }: Session,
+): Session {
   const key = `${SEATS_KEY_PREFIX}${sessions.core.session + 1}`
-  return openKeeper(sessions, { key, namespace, client: 'seats', installation })
+  return openKeeper(sessions, { key, namespace, client: 'seats', installation, isDiverted })
 }
 
 /** Returns the session that holds the users' leases of an application, or undefined if it has no such lease. */
@@ -41,7 +44,7 @@ export function openLeaseKeeper(
 
 function openKeeper(
   sessions: Sessions,
-  fields: Pick<SessionFields, 'key' | 'namespace' | 'client' | 'installation'>,
+  fields: Pick<SessionFields, 'key' | 'namespace' | 'client' | 'installation' | 'isDiverted'>,
 ): Session {
   const { core } = sessions
   core.session += 1

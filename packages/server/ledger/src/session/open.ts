@@ -74,6 +74,7 @@ export function findOrOpen(
     codesMax,
     openedMs: core.wallMs,
     detached,
+    isDiverted: licenses.diverts(request.installation),
   })
   sessions.add(session)
   core.rows.mark(session)

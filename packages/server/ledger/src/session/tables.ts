@@ -37,6 +37,7 @@ const sessionShape = numbered(
     rights: optional(list(text)),
     credential: optional(record({ name: text, serial: text, keyId: text })),
     detached: optional(flag),
+    isDiverted: optional(flag),
     livesUntilMs: optional(ms),
     keptOrder: optional(count),
     isEnding: optional(flag),

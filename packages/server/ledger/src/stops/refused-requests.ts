@@ -126,7 +126,7 @@ export function isForTests(
   namespace: string,
   installation = licenses.installationOf(namespace, 'production'),
 ): boolean {
-  if (installation !== 'production' && installation !== licenses.catalog.soleInstallation) return true
+  if (installation !== 'production' && installation !== licenses.mainInstallation) return true
   return sequences.testCopies.isTestNamespace(namespace)
 }
 

@@ -19,6 +19,7 @@ export const causesEn = {
   'say.nobody': 'nobody',
   'say.atLeastMore': '{shown} and at least {more} more',
   'say.licenseHolder': "'{user}' ({owner} of {client}, session {session}, since {since})",
+  'say.licenseHolderSeat': "'{user}' (seat since {since}, until {end})",
   'say.licenseHolderAway': "'{user}' (not connected, since {since})",
   'say.rule': '{kind} for {subject}',
   'say.ruleOf': '{kind} for {subject} (product {product})',

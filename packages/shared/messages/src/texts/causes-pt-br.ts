@@ -20,6 +20,7 @@ export const causesPtBr: Readonly<Record<keyof typeof causesEn, string>> = {
   'say.nobody': 'ninguém',
   'say.atLeastMore': '{shown} e pelo menos mais {more}',
   'say.licenseHolder': "'{user}' ({owner} de {client}, sessão {session}, desde {since})",
+  'say.licenseHolderSeat': "'{user}' (assento desde {since}, até {end})",
   'say.licenseHolderAway': "'{user}' (não conectado, desde {since})",
   'say.rule': '{kind} para {subject}',
   'say.ruleOf': '{kind} para {subject} (produto {product})',

@@ -54,19 +54,25 @@ function productsText(tried: readonly Fields[]): string {
 function licenseHoldersText(holders: readonly Fields[], texts: Wording): string {
   if (holders.length === 0) return texts.get('say.nobody')
   const shown = holders.slice(0, HOLDERS_SHOWN).map((holder) =>
-    // A named user who is not here, a unit that is borrowed or lingers: only the consumer is known.
-    texts.get(holder.session === 0 ? 'say.licenseHolderAway' : 'say.licenseHolder', {
+    texts.get(holderKey(holder), {
       user: printable(textOf(holder.user) || textOf(holder.owner) || '?'),
       owner: printable(textOf(holder.owner)),
       client: printable(textOf(holder.client) || '?'),
       session: textOf(holder.session),
       since: typeof holder.sinceMs === 'number' ? formatMoment(holder.sinceMs) : '?',
+      end: typeof holder.endsMs === 'number' ? formatMoment(holder.endsMs) : '?',
     }),
   )
   const more = holders.length - shown.length
   if (holders.length >= LICENSE_HOLDERS_MAX)
     return texts.get('say.atLeastMore', { shown: shown.join(', '), more })
   return more > 0 ? `${shown.join(', ')} +${more}` : shown.join(', ')
+}
+
+function holderKey({ session, endsMs }: Fields) {
+  if (endsMs !== undefined) return 'say.licenseHolderSeat'
+  // A holder without a session is a named user who is signed out, or the user of a borrowed or lingering unit.
+  return session === 0 ? 'say.licenseHolderAway' : 'say.licenseHolder'
 }
 
 /** `max 10 for host integration (product 4001)`. */

@@ -24,6 +24,7 @@ interface Effect extends Finding {
   readonly among: number
   readonly holders: readonly Readonly<Record<'kind' | 'user' | 'host' | 'client', string>>[]
   readonly already: boolean
+  readonly seats?: string | undefined
 }
 
 interface Note extends Finding {
@@ -73,6 +74,8 @@ export function previewLines(preview: Preview | NoPreview, texts: Wording): Prev
       if (repeatsRefusal(effect, series[0])) add('bad', period, find(texts, 'again', { count, among }))
       else add('bad', period, outcomeText(effect, fromMs > preview.nowMs, texts), whyText(effect, texts))
     }
+    const seats = series.find((each) => each.seats !== undefined)?.seats
+    if (seats !== undefined) add('warn', find(texts, `seats.${seats}`))
   }
   for (const note of firstNotes) if (note.rule === undefined) addNote(note)
   if (omitted > 0) add('warn', find(texts, 'omitted', { count: omitted }))

@@ -33,6 +33,9 @@ export const previewTexts = catalog(
     waits: '{count} {count:request goes|requests go} on waiting: {names}.',
     'waits.later': 'No unit is left for {count} of those who wait today, if they sign in again: {names}.',
     again: '{count} of {among}, for the same cause.',
+    'seats.end':
+      'While this holds, all such seats end within 24 hours, even those in use. A seat that already has a later end keeps it.',
+    'seats.stay': 'Those who have a seat keep it for as long as their program extends it.',
     'why.rule': 'Cause: the rule "{rule}" on {product}.',
     'why.include': 'Cause: {product} is only for those whom an include rule names.',
     'why.exhausted': 'Cause: {product} has too few units.',
@@ -95,6 +98,9 @@ export const previewTexts = catalog(
     waits: '{count} {count:pedido continua|pedidos continuam} esperando: {names}.',
     'waits.later': 'Não sobra unidade para {count} dos que esperam hoje, se entrarem de novo: {names}.',
     again: '{count} de {among}, pela mesma causa.',
+    'seats.end':
+      'Enquanto isso valer, todos esses assentos terminam em até 24 horas, mesmo os que estão em uso. Um assento que já tem um fim posterior o mantém.',
+    'seats.stay': 'Quem tem um assento fica com ele enquanto o programa o prorrogar.',
     'why.rule': 'Causa: a regra "{rule}" em {product}.',
     'why.include': 'Causa: {product} é só para quem uma regra include indica.',
     'why.exhausted': 'Causa: faltam unidades de {product}.',

@@ -105,6 +105,11 @@ export const rule = owned(
 export const usageDays = byDefault(count, 30, 'Days for which usage and denials are kept.')
 export const rules = list(rule, { max: limits.rulesMax })
 
+const seatEnd = optional(
+  count,
+  'Only of a seat: the wall clock at which it ends, unless it is acquired again.',
+)
+
 export const licenseHolder = owned(
   struct({
     session: sessionId,
@@ -115,6 +120,7 @@ export const licenseHolder = owned(
     host: word,
     sinceMs: wallMs,
     product: count,
+    endsMs: seatEnd,
   }),
   ({ session }) => ({ session }),
 )
@@ -285,6 +291,7 @@ export const grantView = struct({
     'Wall clock of the last activity: `license.renew`, the use of a lease, or the work of the owner. Absent: none.',
   ),
   isSeat: optional(boolean, 'True: the grant is a seat, which belongs to no connection.'),
+  endsMs: seatEnd,
 })
 
 export const denialView = struct({

@@ -32,6 +32,10 @@ const effect = struct({
   units: documented(count, 'Units that they lose or do not get.'),
   holders: documented(many(holder), 'The first 50 of those whom it may hit.'),
   already: documented(boolean, 'It also happens without the change.'),
+  seats: optional(
+    word,
+    'Only if some of these holders have seats. `end`: the seats are extended for at most 24 more hours. `stay`: they can be extended without limit.',
+  ),
 })
 
 const note = struct({

@@ -1,7 +1,7 @@
 import { limits } from '../limits.ts'
 import { operation } from '../operation.ts'
-import { boolean, count, integer } from '../schema/scalars.ts'
-import { documented } from '../schema/schema.ts'
+import { boolean, count, integer, word } from '../schema/scalars.ts'
+import { documented, optional } from '../schema/schema.ts'
 import { about, grant, grantStatus, seatFields, unit } from './license-shapes.ts'
 import { token } from './shapes.ts'
 
@@ -29,6 +29,14 @@ export const seatAcquire = operation({
     unit,
     token,
     isNew: documented(boolean, 'False: the user had the seat already, and keeps its grant.'),
+    limitedBy: optional(
+      word,
+      'Why the seat cannot be extended beyond `latestEndMs`: `expired`, `restricted`, `notInContract`, `exhausted`, `metricExceeded` or `notAssigned`. Absent: it has no such limit.',
+    ),
+    latestEndMs: optional(
+      count,
+      "The leader's wall clock at which the seat ends at the latest, while `limitedBy` holds.",
+    ),
   },
   example: { product: 4_000, user: 'ana', group: 'sales', durationMs: 1_800_000 },
   exampleResult: { grant: 812, product: 4_000, status: 'inUse', units: 1, unit: 7, token: 44, isNew: true },

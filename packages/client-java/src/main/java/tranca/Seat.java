@@ -1,6 +1,7 @@
 package tranca;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -45,6 +46,20 @@ public final class Seat {
      */
     public String status() {
       return (String) result.get("status");
+    }
+
+    /**
+     * Returns a cause, such as `expired`, if the license no longer covers the seat, and null otherwise. The seat then ends at
+     * {@link #latestEnd} although it is in use, so warn the user.
+     */
+    public String limitedBy() {
+      return (String) result.get("limitedBy");
+    }
+
+    /** Returns the time beyond which no `acquire` extends the seat, or null if {@link #limitedBy} is null. */
+    public Instant latestEnd() {
+      Long ms = (Long) result.get("latestEndMs");
+      return ms == null ? null : Instant.ofEpochMilli(ms);
     }
 
     /** Returns the fencing token of the seat, or 0 for a seat that was granted in emergency mode. */
