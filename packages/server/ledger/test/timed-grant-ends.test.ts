@@ -218,6 +218,13 @@ await t.test('a wrong clock costs a new acquire, and prolongs no seat', async (t
   switchOff(-300 * DAY_MS)
   world.pass(HOUR_MS)
   t.equal(world.used(1), 0)
+  world.wallMs += 2 * HOUR_MS
+  world.pass(0)
+  acquire(erp, 'ana', HOUR_MS)
+  world.calendar(world.wallMs)
+  world.calendar(world.wallMs + DAY_MS)
+  world.pass(0)
+  t.equal(world.used(1), 1, 'neither a late report of a jump nor clocks that disagree end a seat')
 })
 
 await t.test('a refusal says when the seats end', async (t) => {

@@ -44,6 +44,7 @@ public final class ConnectorTest {
       Seat seat = tranca.seat(product, ana);
       Seat.Grant again = seat.acquire(HOUR);
       assertEquals(List.of(false, first.token()), List.of(again.isNew(), again.token()));
+      assertEquals(Arrays.asList(null, null), Arrays.asList(again.limitedBy(), again.latestEnd()));
       assertTrue(seat.release());
       assertFalse(seat.release());
       assertEquals("unknownFeature", codeOf(() -> tranca.seat("no such feature", ana).acquire(HOUR)));

@@ -16,7 +16,7 @@ import { waitingFor } from './waiting.ts'
 export const licenseCalendar: Duty<'license.calendar'> = ({ licenses }, { wallMs }) => {
   const { validity } = licenses
   if (!isInstant(wallMs)) return invalid('wallMs', wallMs, expect('instant'))
-  ageTimedGrants(licenses, wallMs - validity.clocksMs())
+  ageTimedGrants(licenses, wallMs)
   const accepted = validity.tell(wallMs)
   followCalendar(licenses)
   followLapses(licenses)

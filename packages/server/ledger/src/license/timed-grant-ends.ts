@@ -6,8 +6,8 @@ import type { Licenses } from './licenses.ts'
 
 // A timed grant (a seat, in the API) ends with the lease of its owner. This file reads and moves that end.
 
-/** A shorter pause of the cluster's time, as in a failover, is not worth rewriting the end of every timed grant. */
-const PAUSE_MS_MIN = 5_000
+/** If the cluster's time lags the wall clock by less, as after a failover, the ends of timed grants are not rewritten. */
+const LAG_MS_MIN = 5_000
 
 /** Returns the cluster time at which a timed grant ends, or undefined for another kind of grant. */
 export function endOf({ owner }: Grant): number | undefined {
@@ -20,6 +20,7 @@ export function endField({ core }: Licenses, grant: Grant): { readonly endsMs?: 
   return endMs === undefined ? {} : { endsMs: core.wallMs + endMs - core.timeMs }
 }
 
+/** Sets the cluster time at which a timed grant ends. `leaseMs` is the time that its last `acquire` granted. */
 export function setEnd({ core }: Licenses, grant: Grant, leaseMs: number, deadlineMs: number): void {
   setLease(core, grant.owner.session, grant.owner.name, { leaseMs, deadlineMs })
   listEnd(grant)
@@ -38,15 +39,20 @@ export function listEnd(grant: Grant): void {
 function neverFired(): void {}
 
 /**
- * Brings the ends of all timed grants forward by `pauseMs`, for which the members' clocks ran and the cluster's time did
- * not. So a grant also ends while the cluster is switched off. No clock can prolong one.
+ * Brings the end of each timed grant forward to what the wall clock says. The cluster's time stands still while the cluster
+ * is switched off, and the grant must not. No clock can prolong a grant.
+ *
+ * @param medianMs the median of the members' clocks. Time counts as passed only if the leader's clock agrees.
  */
-export function ageTimedGrants(licenses: Licenses, pauseMs: number): void {
+export function ageTimedGrants(licenses: Licenses, medianMs: number): void {
   const { core, grants } = licenses
-  if (core.level < SEAT_ENDS_LEVEL || pauseMs < PAUSE_MS_MIN) return
+  if (core.level < SEAT_ENDS_LEVEL) return
+  const nowMs = Math.min(medianMs, core.wallMs)
   for (const grant of grants.table) {
     const { session, name } = grant.owner
-    const lease = session.keepsSeats ? session.leases.get(name) : undefined
-    if (lease) setEnd(licenses, grant, lease.leaseMs, Math.max(core.timeMs, lease.deadlineMs - pauseMs))
+    if (!session.keepsSeats) continue
+    const { leaseMs, deadlineMs } = session.leases.get(name)!
+    const endMs = core.timeMs + (grant.renewedMs ?? grant.sinceMs) + leaseMs - nowMs
+    if (endMs <= deadlineMs - LAG_MS_MIN) setEnd(licenses, grant, leaseMs, Math.max(core.timeMs, endMs))
   }
 }

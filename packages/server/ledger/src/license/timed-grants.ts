@@ -77,7 +77,7 @@ export const seatAcquire: SessionCommand<'seat.acquire', Acquirable> = {
     const grant = found.grant ?? giveTo(licenses, found.asked!, keeper.owner(found.owner))
     if (found.grant !== undefined) licenses.grants.renew(grant)
     const endMs = Math.min(core.timeMs + durationMs, lapse?.untilMs ?? Number.POSITIVE_INFINITY)
-    setEnd(licenses, grant, durationMs, endMs)
+    setEnd(licenses, grant, endMs - core.timeMs, endMs)
     const limit = lapse && { limitedBy: lapse.cause, latestEndMs: core.wallMs + lapse.untilMs - core.timeMs }
     return { ok: true, value: { ...grantedFields(grant), isNew: found.grant === undefined, ...limit } }
   },
