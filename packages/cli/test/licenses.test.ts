@@ -1,7 +1,7 @@
 // Needs: cluster
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { connect, RefusedError } from '@tranca/client'
+import { Connector, connect, RefusedError } from '@tranca/client'
 import { type EmergencyKey, formatKeyFile, generateKeyPair, type Product, signKey } from '@tranca/license-key'
 import { dateIn, exampleLicense, fullProduct } from '@tranca/license-key/example'
 import { signSuccession, withSuccessions } from '@tranca/license-key/internal'
@@ -341,6 +341,32 @@ await t.test('a smaller key says what falls below its use, and ends nobody', asy
   t.equal((await trancaJson<object[]>(['license', 'grants'], here)).length, 2)
   t.match(await trancaJson(['key', 'history'], here), [{ serial: 1 }, { serial: 2, removed: [4_177] }])
 })
+
+await t.test(
+  'a smaller key limits seats, and the preview, the list and a refusal say when they end',
+  async (t) => {
+    const own = await startTestCluster(join(state, 'seats'), 1, vendorKey)
+    t.teardown(() => own.close())
+    const there = { state, addresses: own.addresses }
+    await trancaJson(['key', 'install', first, '--yes'], there)
+    const erp = new Connector({ addresses: own.addresses, namespace: 'production' })
+    t.teardown(() => erp.close())
+    const acquire = (user: string, ms: number) => erp.seat(4_000, { user }).acquire(ms)
+    for (const user of ['dora', 'eva']) t.equal((await acquire(user, 3_600_000)).limitedBy, undefined)
+    const before = Date.now()
+    const { stderr } = await tranca(['key', 'install', second, '--yes'], there)
+    t.match(stderr.replace(/\s+/g, ' '), 'all such seats end within 24 hours')
+    const { limitedBy, latestEndMs = 0 } = await acquire('dora', 7 * DAY_MS)
+    t.equal(limitedBy, 'exhausted')
+    t.ok(latestEndMs > before + DAY_MS - 60_000 && latestEndMs < Date.now() + DAY_MS + 60_000)
+    t.match((await tranca(['license', 'grants'], there)).stdout, /UNTIL/)
+    const refusal = await acquire('rui', DAY_MS).catch((error: unknown) => error)
+    t.match(
+      explain(refusal, new Texts('en')).text,
+      /'dora' \(seat since [^,]+, until 2\d{3}-.*may become free in/,
+    )
+  },
+)
 
 await t.test('a leader that is killed takes no unit with it', async (t) => {
   const three = await startTestCluster(join(state, 'three'), 3, vendorKey)

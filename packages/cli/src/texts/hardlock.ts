@@ -29,7 +29,7 @@ export const hardlockEn = {
   'say.keyRemoved': 'Removed: {products}.',
   'say.keyChanged': 'Changed: {products}.',
   'say.keyReduced':
-    'Fewer units than in use: {product}, {installation}: {used} in use, {total} in the new key. Nobody loses a unit, but no more are granted until the number fits.',
+    'Fewer units than in use: {product}, {installation}: {used} in use, {total} in the new key. Nobody loses a unit at once, but no more are granted until the number fits.',
   'say.keySame': 'The products do not change.',
   'say.keyThen': 'Validity after the installation: {state}.',
   'say.keyInstalled': 'Key {serial} is installed: {state}.',
@@ -133,7 +133,7 @@ export const hardlockPtBr: Readonly<Record<keyof typeof hardlockEn, string>> = {
   'say.keyRemoved': 'Saem: {products}.',
   'say.keyChanged': 'Mudam: {products}.',
   'say.keyReduced':
-    'Menos unidades do que as em uso: {product}, {installation}: {used} em uso, {total} na chave nova. Ninguém perde a unidade, mas nenhuma outra é concedida até o número caber.',
+    'Menos unidades do que as em uso: {product}, {installation}: {used} em uso, {total} na chave nova. Ninguém perde a unidade na hora, mas nenhuma outra é concedida até o número caber.',
   'say.keySame': 'Os produtos não mudam.',
   'say.keyThen': 'Validade depois da instalação: {state}.',
   'say.keyInstalled': 'A chave {serial} foi instalada: {state}.',
