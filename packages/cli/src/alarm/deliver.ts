@@ -1,5 +1,5 @@
-import { spawn } from 'node:child_process'
 import { rootCertificates } from 'node:tls'
+import { runUserCommand } from '@tranca/tool/internal/user-command'
 import type { Letter } from './letter.ts'
 import type { AlarmSettings, Smtp, Target } from './settings.ts'
 import { webhookBody } from './webhook-body.ts'
@@ -93,29 +93,22 @@ async function transportTo(smtp: Smtp, ca: string | undefined) {
   })
 }
 
-function feed(
+async function feed(
   program: string,
   args: readonly string[],
   { about, input }: { readonly input: string; readonly about: string },
 ): Promise<void> {
-  return new Promise((resolve, reject) => {
-    if (process.platform === 'win32' && /\.(bat|cmd)$/i.test(program))
-      throw new Error(`${about}: a batch file needs cmd.exe; expected command: [cmd, /c, call, ${program}]`)
-    // A signal, because the timer of `timeout` goes on when a program does not exist.
-    const signal = AbortSignal.timeout(PATIENCE_MS)
-    const child = spawn(program, args, { stdio: ['pipe', 'ignore', 'pipe'], signal })
-    let said = ''
-    child.stderr.on('data', (chunk) => {
-      said = `${said}${chunk}`.slice(-500)
-    })
-    child.stdin.on('error', () => {})
-    child.on('error', ({ message }) => reject(new Error(`${about}: ${message}`)))
-    child.on('close', (code) => {
-      if (code === 0) resolve()
-      else reject(new Error(`${about}: ${said.trim() || `exit code ${code}`}`))
-    })
-    child.stdin.end(input)
-  })
+  if (process.platform === 'win32' && /\.(bat|cmd)$/i.test(program))
+    throw new Error(`${about}: a batch file needs cmd.exe; expected command: [cmd, /c, call, ${program}]`)
+  const signal = AbortSignal.timeout(PATIENCE_MS)
+  const failure = await runUserCommand([program, ...args], { input, keepsErrors: true, signal })
+  if (failure === undefined) return
+  const reasons = {
+    start: `spawn ${program} ${failure.code}`,
+    exit: failure.errors || `exit code ${failure.code}`,
+    aborted: `no answer within ${PATIENCE_MS / 1_000} s`,
+  }
+  throw new Error(`${about}: ${reasons[failure.cause]}`)
 }
 
 /** A GET, which healthchecks.io and all versions of Uptime Kuma take. @throws Error without the secret path */
