@@ -16,6 +16,7 @@ tranca:
       license: ../erp.key.json # leave it out until you have the key
       user: ti # the administrator of the monitor
       client: [appserver-1] # each ERP server gets a certificate
+      # backup-command: rclone copy %p store:erp-backups # sends each daily backup away
       # language: pt-BR # or en, for alarms and for Tranca's messages; default: the machine's language
       mail: [ti@example.com]
       smtp: smtp://10.0.0.25

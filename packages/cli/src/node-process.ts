@@ -1,3 +1,4 @@
+import { userInfo } from 'node:os'
 import { complaint, failed } from './errors.ts'
 import type { Io } from './io.ts'
 
@@ -47,6 +48,8 @@ export function becomeUser(name: string): void {
     initgroups(name, name)
     process.setgid!(name)
     process.setuid!(name)
+    // Programs that the member starts, such as that of `backup.command`, look for their credentials in HOME.
+    process.env.HOME = userInfo().homedir
   } catch (error) {
     throw failed(`--user ${name}`, error)
   }

@@ -2,7 +2,7 @@
 // `tranca init --config` on real processes: from empty machines to a cluster, a replacement, and a new secret.
 import { randomBytes } from 'node:crypto'
 import { once } from 'node:events'
-import { existsSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { connect } from 'node:tls'
 import { generateKeyPair } from '@tranca/license-key'
@@ -37,6 +37,7 @@ await t.test('one file and one secret', onlyLinux(), async (t) => {
     user: 'ti',
     'password-file': 'password',
     client: ['erp1'],
+    'backup-command': `sh -c 'echo SECRET; echo SECRET >&2; exit 7' sh %p`,
     watcher: `http://${machines.host(9)}:9/KEY`,
   }
   writeFileSync(machines.file('cluster.yml'), stringify(declaration))
@@ -122,6 +123,29 @@ await t.test('one file and one secret', onlyLinux(), async (t) => {
     rmSync(fileOf(2))
     t.match(await apply(2), { changed: true })
     t.ok(existsSync(fileOf(2)))
+  })
+
+  await t.test('a member that has joined runs the backup command, and a run changes it', async (t) => {
+    const name = 'erp-n3-20260101T000000Z-i1.tranca'
+    await machines.json(3, 'backup', '--out', join(machines.data(3), 'backup', name))
+    process.kill(Number(readFileSync(join(machines.folder(3), 'node.pid'), 'utf8')), 'SIGHUP')
+    const doctor = async () => (await machines.run(3, 'doctor', '--all')).stdout.replace(/\s+/g, ' ')
+    await until('doctor names the failure', async () =>
+      /not leave n3: .*? exit status 7/.test(await doctor()),
+    )
+    const refused = await machines.run(3, ...line(3), '--backup-command', 'put SECRET')
+    t.match(refused, { code: 2, stderr: /backup\.command.*%p/s })
+    const log = readFileSync(join(machines.folder(3), 'node.log'), 'utf8')
+    t.notMatch([log, await doctor(), refused.stderr].join(), /SECRET/)
+
+    const copies = machines.file('the copies')
+    mkdirSync(copies)
+    const changed = ['--backup-command', `cp %p '${copies}'`]
+    t.match(await apply(3, ...changed), { changed: true, applied: { length: 1, 0: 'backup-command' } })
+    await until('doctor says so', async () => /last left the machine .*? from n3/.test(await doctor()))
+    t.ok(readdirSync(copies).includes(name))
+    t.match(await apply(3, ...changed), { changed: false })
+    t.match(await apply(3), { changed: true })
   })
 
   await t.test('a run adds a client once, applies alarms, and revokes nobody', async (t) => {

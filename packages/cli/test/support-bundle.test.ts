@@ -4,7 +4,7 @@ import { chmodSync, readdirSync, readFileSync, statSync, writeFileSync } from 'n
 import { join } from 'node:path'
 import t from 'tap'
 import { run } from '../src/run.ts'
-import { conceal } from '../src/support/conceal.ts'
+import { conceal, concealCommand } from '../src/support/conceal.ts'
 import { memoryIo } from './kit.ts'
 
 t.test('what could open a door is removed, and the rest stays', (t) => {
@@ -30,8 +30,23 @@ t.test('what could open a door is removed, and the rest stays', (t) => {
   t.end()
 })
 
+t.test('the backup command is removed in each form of YAML', async (t) => {
+  for (const value of ['put --key k3y %p', 'put %p\n\n    --key k3y', '>\n    put k3y\n    %p'])
+    t.equal(
+      concealCommand(`backup:\n  command: ${value}\n  keep: 3\n`),
+      'backup:\n  command: (removed)\n  keep: 3\n',
+    )
+  t.equal(
+    concealCommand('# command: put k3y %p\n{"command":"put k3y %p"}'),
+    '# command: (removed)\n{"command": (removed)',
+  )
+})
+
 t.test('a bundle is written although no node answers, for its owner only', async (t) => {
-  const dir = t.testdir({ 'n1.yml': 'cluster: erp\naccess: { tokens: [{ name: as2, sha256: 00ffee }] }\n' })
+  const dir = t.testdir({
+    'n1.yml':
+      'cluster: erp\nbackup: { command: put k3y %p }\naccess: { tokens: [{ name: as2, sha256: 00ffee }] }\n',
+  })
   const file = join(dir, 'bundle.tar.gz')
   const args = [
     'support-bundle',
@@ -57,6 +72,7 @@ t.test('a bundle is written although no node answers, for its owner only', async
   ])
   t.match(readFileSync(join(folder, 'doctor.txt'), 'utf8'), /127\.0\.0\.1:1: /)
   t.match(readFileSync(join(folder, 'node.yml'), 'utf8'), /name: as2, sha256: \(removed\)/)
+  t.notMatch(readFileSync(join(folder, 'node.yml'), 'utf8'), /k3y/)
   const { PATH } = process.env
   t.teardown(() => {
     process.env.PATH = PATH

@@ -3030,7 +3030,22 @@ OPERATIONS = {
                             "isConfigured",
                         ),
                     ),
-                    ("backup", Keyed("everyHours", "lastMs", "failures")),
+                    (
+                        "backup",
+                        Keyed(
+                            "everyHours",
+                            "lastMs",
+                            "failures",
+                            (
+                                "command",
+                                Keyed(
+                                    "minutes",
+                                    ("last", Keyed("writtenMs", "sentMs")),
+                                    ("failure", Keyed("cause", "code")),
+                                ),
+                            ),
+                        ),
+                    ),
                     ("http", Keyed("address", "trouble")),
                     (
                         "directory",

@@ -14,6 +14,7 @@ interface Options extends SetupOptions {
 
 const startOptions: NonNullable<LeafSpec['options']> = [
   ['--recovery-file <file>', 'option.initRecovery'],
+  ['--backup-command <command>', 'option.initBackupCommand'],
   ['--vendor-key <file>', 'option.initVendorKey'],
   ['--license <file>', 'option.initLicense'],
   ['--tpm <path>', 'option.initTpm'],

@@ -103,6 +103,7 @@ export async function comparisons({
   compare('address', 'address', virtualAddress?.address)
   compare('balancer', 'address', balancer)
   compare('vendorKey', 'node', license?.vendorPublicKey && readPem(license.vendorPublicKey), readPem)
+  compare('backupCommand', 'node', config.backup.command)
   const port = listen.http && listenerOf(listen.http).port
   if (options.httpPort || port !== HTTP_PORT) compare('httpPort', 'node', port, Number)
 
@@ -175,6 +176,7 @@ export async function comparisons({
 }
 
 const HIDDEN: readonly (keyof StartOptions)[] = [
+  'backupCommand',
   'vendorKey',
   'webhook',
   'watcher',

@@ -51,7 +51,7 @@ export function newConfiguration(cluster: string, isSecure: boolean): Document {
     ...(isSecure
       ? ['tls:', '  ca: ca.crt', '  cert: node.crt', '  key: node.key']
       : ['# Anybody who reaches these ports may do anything: only in a separate network.', 'insecure: true']),
-    '# Once a day, the last 14. A copy on another machine is better still.',
+    '# Once a day, the last 14. To copy each one elsewhere, set backup.command: docs/backup-copies.md.',
     'backup:',
     '  directory: backup',
   ]

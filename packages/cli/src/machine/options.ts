@@ -23,6 +23,7 @@ export interface InitOptions {
 export interface StartOptions extends InitOptions {
   readonly start?: boolean
   readonly recoveryFile?: string
+  readonly backupCommand?: string
   readonly vendorKey?: string
   readonly license?: string
   readonly tpm?: string

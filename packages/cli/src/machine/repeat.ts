@@ -20,7 +20,7 @@ import type { AlarmChange } from './setup/alarm-change.ts'
  *
  * @param form the kind of set-up command. With `folders` and `add`, the member is not started, so the cluster is not
  *   asked. `join` and `add` take few options, so settings that were not given cause no warning. With `declared`, the
- *   caller itself installs a first license key and adds clients, so those are no differences.
+ *   caller itself installs a first license key, adds clients and sets the backup command, so those are no differences.
  * @param alarmChange the change that the caller is going to write to alarm.yml
  * @throws CliError `setupDiffers`, which lists each option that differs, and how the user can apply it
  */
@@ -55,6 +55,7 @@ export async function mustBeAsGiven(
   })) {
     if (form === 'declared' && option === 'license' && cluster?.serial === 0) continue
     if (form === 'declared' && option === 'client') continue
+    if (form === 'declared' && option === 'backupCommand' && wanted.length > 0) continue
     const shown = (items: readonly string[]) =>
       items.length === 0 ? '-' : isSecret ? '***' : items.join(',')
     const missing = wanted.filter((item) => !actual.includes(item))

@@ -11,13 +11,13 @@ import { V8_POOL_OPTION } from '@tranca/tool/internal/garbage-collector'
 import { Context } from '../context.ts'
 import { CliError, usage } from '../errors.ts'
 import { INSTALLED } from '../installed.ts'
-import { isSupervised } from '../supervisor/runtime.ts'
+import { isSupervised, supervisorPid } from '../supervisor/runtime.ts'
 import { ALARM_FILE } from './cluster-settings.ts'
 import { giveTo, idsOf, makeMachineFolder } from './files.ts'
 import { listenFailure } from './network.ts'
 import type { Machine } from './plan.ts'
 import { waitForVote } from './vote.ts'
-import { windowsLogOf } from './windows/control.ts'
+import { SERVICE_NAME, windowsLogOf } from './windows/control.ts'
 
 const BIN = fileURLToPath(new URL('../../../bin/tranca.js', import.meta.url))
 const DROP_INS = '/etc/systemd/system/tranca.service.d'
@@ -86,8 +86,7 @@ export async function startMember(context: Context, folder: string): Promise<voi
     context.io.stderr.write(await installWindowsService(folder))
   } else {
     log = join(folder, 'node.log')
-    const user = folder === INSTALLED.config && process.getuid?.() === 0 ? ['--user', INSTALLED.user] : []
-    const args = ['node', 'start', '--config', file, ...user]
+    const args = backgroundMember(folder)
     // An interrupted run may have started it.
     let pid = processWith(args)
     if (pid !== undefined) hasEnded = () => processWith(args) === undefined
@@ -104,6 +103,22 @@ export async function startMember(context: Context, folder: string): Promise<voi
   await connectedTo(context, folder, config).withAdmin((admin) =>
     waitForVote(context, admin, { id: config.id, hasEnded, log }),
   )
+}
+
+/** Makes the member of this folder read its node.yml again. Returns false if no running member was reached. */
+export async function reloadMember({ io }: Context, folder: string): Promise<boolean> {
+  if (hasSystemd(folder)) return succeeds(['systemctl', 'reload', 'tranca.service'])
+  if (hasWindowsService(folder)) return succeeds(['sc', 'control', SERVICE_NAME, 'paramchange'])
+  // The supervisor of a container passes the signal on to the member.
+  const supervisor = folder === INSTALLED.config ? supervisorPid(io.env) : undefined
+  const pid = supervisor ?? processWith(backgroundMember(folder))
+  return pid !== undefined && process.kill(pid, 'SIGHUP')
+}
+
+/** The arguments of `tranca` for a member that runs without a service manager. */
+function backgroundMember(folder: string): string[] {
+  const user = folder === INSTALLED.config && process.getuid?.() === 0 ? ['--user', INSTALLED.user] : []
+  return ['node', 'start', '--config', join(folder, 'node.yml'), ...user]
 }
 
 /**

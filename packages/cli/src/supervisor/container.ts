@@ -52,7 +52,7 @@ export async function supervise(context: Context): Promise<void> {
     io.onSignal(['SIGHUP'], () => supervisor.reload()),
   ]
   mkdirSync(files.folder, { recursive: true, mode: 0o700 })
-  writeFileSync(files.supervisor, '')
+  writeFileSync(files.supervisor, String(process.pid))
   try {
     const outcome = await Promise.race([supervisor.run(), surroundings.crashed])
     if (outcome instanceof Error) throw outcome

@@ -1,4 +1,4 @@
-import { existsSync } from 'node:fs'
+import { existsSync, readFileSync } from 'node:fs'
 import { containerFiles } from '@tranca/tool/container'
 import type { Io } from '../io.ts'
 
@@ -6,4 +6,9 @@ import type { Io } from '../io.ts'
 export function isSupervised(env: Io['env']): boolean {
   const files = containerFiles(env)
   return files !== undefined && existsSync(files.supervisor)
+}
+
+/** Returns the process id of `tranca node supervise`, or undefined if it does not run in this container. */
+export function supervisorPid(env: Io['env']): number | undefined {
+  return (isSupervised(env) && Number(readFileSync(containerFiles(env)!.supervisor, 'utf8'))) || undefined
 }

@@ -12,7 +12,7 @@ import { findingText } from '../findings.ts'
 import { windowsLogOf } from '../machine/windows/control.ts'
 import type { Texts } from '../texts/index.ts'
 import { version } from '../version.ts'
-import { conceal } from './conceal.ts'
+import { conceal, concealCommand } from './conceal.ts'
 
 const run = promisify(execFile)
 const LOG_LINES = 20_000
@@ -58,7 +58,7 @@ export async function partsOfMachine(config: string): Promise<Parts> {
   }
   return {
     'machine.json': JSON.stringify(machine, null, 1),
-    'node.yml': await orWhy(() => readText(config, { comments: true })),
+    'node.yml': await orWhy(() => concealCommand(readText(config, { comments: true }))),
     'log.txt': await orWhy(async () => {
       if (process.platform !== 'win32')
         return (await run('journalctl', journal, { maxBuffer: LOG_BYTES_MAX })).stdout

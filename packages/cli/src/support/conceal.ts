@@ -16,6 +16,14 @@ export function conceal(text: string): string {
     .replace(SECRET_FIELD, (_all, name: string, value: string) => `${name}${quoted(value)}`)
 }
 
+/** Removes the value of `backup.command` from the text of node.yml, because any of its words may be a secret. */
+export function concealCommand(configuration: string): string {
+  return configuration.replace(COMMAND_FIELD, `$1$2 ${REMOVED}`)
+}
+
+/** A field `command` with the rest of its line, and the following lines that are indented further. */
+const COMMAND_FIELD = /^([ \t]*)(.*?\bcommand["']?[ \t]*:).*(?:\s*\n\1[ \t]+\S.*)*/gm
+
 const NAMES = '\\w*(?:password|passwd|secret|token|sha256|apikey|api_key|credential)'
 
 /** A field of YAML or JSON whose name says that its value is secret. Paths of files are not. */

@@ -48,6 +48,8 @@ export const declaredSetupEn = {
   'setup.step.license': 'To install the key with this serial: {command}',
   'setup.step.user': 'To add the user: {command}',
   'setup.step.client': 'To add a client:\n  {command}',
+  'setup.notReloaded':
+    'node.yml has the new backup command, but the member could not be told. If it runs, reload or restart it.',
   'setup.applied': 'Applied: {options}',
   'setup.editedByHand': '{flag}: given: {wanted}; edited by hand, and stays in force: {actual}\n  {step}',
   'setup.clientRevoked':
@@ -130,6 +132,8 @@ export const declaredSetupPtBr: Record<keyof typeof declaredSetupEn, string> = {
   'setup.step.license': 'Para instalar a chave com este número de série: {command}',
   'setup.step.user': 'Para acrescentar o usuário: {command}',
   'setup.step.client': 'Para acrescentar um cliente:\n  {command}',
+  'setup.notReloaded':
+    'O node.yml tem o novo comando de backup, mas não foi possível avisar o membro. Se ele está rodando, recarregue-o ou reinicie-o.',
   'setup.applied': 'Aplicado: {options}',
   'setup.editedByHand': '{flag}: informado: {wanted}; editado à mão, e continua em vigor: {actual}\n  {step}',
   'setup.clientRevoked':

@@ -37,6 +37,7 @@ const byReason = {
     settings settingDiffers clocks clockAhead clockBehind clockTooFast clockTooSlow certificates
     certificateEnds certificateEnded certificateNotRenewed authorityEnds foreignFiles disks diskInMemory
     diskLow diskFull filesFull syncTimes diskSlow descriptors descriptorsFew descriptorsFull backup backupOld
+    backupSent backupNotSent backupSentOld backupCommandMissing backupCommandFailed backupCommandSlow
     neverBackedUp memberBeforeRestore backupsWithData recoveryFileOutdated upgradeSame upgradeFrom
     upgradeStopAll upgradeLibraries
     upgradeOutdated upgradeLevel upgradeReversible upgradeOrder stopFine stopNoLeader stopAlone stopNoMajority

@@ -31,7 +31,12 @@ import {
 import { checkPast } from './rules/past.ts'
 import { checkProducts } from './rules/products.ts'
 import { checkHttp, checkVirtualAddress } from './rules/reach.ts'
-import { checkBackupDisks, checkRecoveryFile, checkSetBackWithoutCounters } from './rules/recovery.ts'
+import {
+  checkBackupCommand,
+  checkBackupDisks,
+  checkRecoveryFile,
+  checkSetBackWithoutCounters,
+} from './rules/recovery.ts'
 import { checkRoundTrips } from './rules/round-trips.ts'
 import { checkBalancer, checkCertifiedAddress, checkService, isSeenServing } from './rules/service.ts'
 import { checkLeases, checkSiteNumbers } from './rules/sites.ts'
@@ -110,6 +115,7 @@ export const checks: (readonly [Topic, (facts: Facts) => Finding[]])[] = [
   ['cluster', machines.checkDescriptors],
   ['cluster', cluster.checkBackups],
   ['cluster', checkBackupDisks],
+  ['cluster', checkBackupCommand],
   ['cluster', checkRecoveryFile],
 ]
 

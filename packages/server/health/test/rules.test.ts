@@ -15,7 +15,7 @@ import { checkLicense } from '../src/rules/licenses.ts'
 import { checkPlaces } from '../src/rules/losses.ts'
 import * as ofNodes from '../src/rules/machines.ts'
 import { checkVirtualAddress } from '../src/rules/reach.ts'
-import { checkBackupDisks, checkRecoveryFile } from '../src/rules/recovery.ts'
+import { checkBackupCommand, checkBackupDisks, checkRecoveryFile } from '../src/rules/recovery.ts'
 import { checkUpgrade } from '../src/rules/upgrade.ts'
 import { catalogs, describe, type Language, lineOf, type Style } from '../src/texts/index.ts'
 import { cluster, DAY_MS, nowMs } from './kit.ts'
@@ -52,6 +52,36 @@ t.test('backups beside the data get a note, unless one member has them elsewhere
   t.strictSame(checkBackupDisks(cluster({ examination: { 1: beside, 2: beside, 3: beside } })), [
     { severity: 'info', code: 'backupsWithData', values: {} },
   ])
+})
+
+t.test('doctor says when a backup last left the machine, and why none does', async (t) => {
+  const sending = (days?: number, failure?: object) => {
+    const last = days === undefined ? {} : { last: { writtenMs: nowMs - days * DAY_MS, sentMs: nowMs - 5 } }
+    const command = { minutes: 60, ...last, ...(failure && { failure }) }
+    return { isBackupWithData: true, backup: { everyHours: 24, lastMs: nowMs, failures: 0, command } }
+  }
+  const found = (examination: Record<number, object>) =>
+    checkBackupCommand(cluster({ examination })).map(
+      ({ code, severity, values }) => `${severity} ${code} ${values.name ?? '-'}`,
+    )
+  const exit = { cause: 'exit', code: '1' }
+  t.strictSame(found({}), [])
+  t.strictSame(found({ 1: sending() }), ['info backupNotSent -'])
+  t.strictSame(checkBackupCommand(cluster({ examination: { 1: sending(1), 2: sending(0) } })), [
+    { severity: 'ok', code: 'backupSent', values: { ageMs: 5, name: 'n2' } },
+  ])
+  t.strictSame(found({ 1: sending(9, exit), 2: sending(1) }), [
+    'warn backupCommandFailed n1',
+    'ok backupSent n2',
+  ])
+  t.strictSame(found({ 1: sending(3, { cause: 'time' }), 2: sending(undefined, { cause: 'start' }) }), [
+    'bad backupSentOld n1',
+    'warn backupCommandSlow n1',
+    'warn backupCommandMissing n2',
+  ])
+  t.strictSame(found({ 1: sending(9) }), ['ok backupSent n1'], 'the machines were off for the holidays')
+  const beside = { isBackupWithData: true }
+  t.strictSame(checkBackupDisks(cluster({ examination: { 1: beside, 2: beside, 3: sending(0) } })), [])
 })
 
 t.test('a follower that cannot reach the log server is named', async (t) => {

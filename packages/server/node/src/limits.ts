@@ -303,7 +303,10 @@ export const limits = {
   backupsMax: 2,
   /** The idle timeout for the download of a backup. An open download keeps old ledger rows on the disk. */
   backupIdleMs: 60_000,
-  /** The minimum delay before a scheduled backup starts, even if the backup is already due. */
+  /**
+   * The minimum delay before a scheduled backup starts, even if the backup is already due. It is also the first delay
+   * before a failed `backup.command` is repeated. That delay doubles up to `backupRetryMs`.
+   */
   backupPauseMs: 60_000,
   /** The delay before a scheduled backup that has failed is tried again. */
   backupRetryMs: 600_000,

@@ -3,7 +3,7 @@ import { join } from 'node:path'
 /** What the processes of one container tell each other. These files lie in memory, and end with the container. */
 export interface ContainerFiles {
   readonly folder: string
-  /** Exists while `tranca node supervise` runs. */
+  /** Exists while `tranca node supervise` runs, and contains its process id. */
   readonly supervisor: string
   /** Written after each successful run of the renewal. */
   readonly renewed: string

@@ -235,6 +235,7 @@ function templateOf(
   // Members at loopback addresses share one machine.
   if (isLoopback(addressOf(host, PORTS.admin)))
     document.setIn(['listen', 'admin'], addressOf(host, PORTS.admin))
+  if (options.backupCommand !== undefined) document.setIn(['backup', 'command'], options.backupCommand)
   if (options.vendorKey !== undefined) document.setIn(['license', 'vendorPublicKey'], 'vendor-public.pem')
   return {
     template: { configuration: document.toString({ lineWidth: 0 }), host },

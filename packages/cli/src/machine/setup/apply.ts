@@ -24,6 +24,7 @@ import { connectedTo } from '../service.ts'
 import { votes } from '../vote.ts'
 import { openFolder } from '../writer.ts'
 import { changeAlarms, planAlarms } from './alarm-change.ts'
+import { changeBackupCommand, planBackupCommand } from './backup-change.ts'
 import { addClients, warnOfClients } from './clients.ts'
 import { askReport } from './exchange.ts'
 import { permissionEnd } from './permission.ts'
@@ -118,16 +119,21 @@ interface Found {
 }
 
 /**
- * Applies changed alarm settings and new clients to an existing member. Fails if any other option differs from the
- * current configuration.
+ * Applies changed alarm settings, a changed backup command and new clients to an existing member. Fails if any other
+ * option differs from the current configuration.
  */
 async function updateMember(context: Context, { folder }: SetupStore, options: SetupOptions): Promise<Found> {
   const alarms = await planAlarms(context, folder, options)
+  const withCommand = await planBackupCommand(folder, options)
   const { cluster, name } = await mustBeAsGiven(context, folder, options, 'declared', alarms)
   const self = checkedOptions(context, options).places.find((place) => place.name === name)
   if (self === undefined) throw usage(context.texts.get('setup.notDeclared', { name }))
   await changeAlarms(context, folder, alarms)
   const applied = alarms.applied.map((option) => flagOf(option).slice('--'.length))
+  if (withCommand !== undefined) {
+    await changeBackupCommand(context, folder, withCommand)
+    applied.push('backup-command')
+  }
   if (cluster !== undefined && options.client !== undefined) {
     const { loadConfig } = await import('@tranca/node')
     const connected = connectedTo(context, folder, loadConfig(join(folder, 'node.yml')))

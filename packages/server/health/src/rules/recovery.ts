@@ -1,5 +1,5 @@
 import { examinationsOf, type Facts } from '../facts.ts'
-import { type Finding, info, warn } from '../finding.ts'
+import { bad, type Finding, info, ok, warn } from '../finding.ts'
 
 // These health rules check whether the cluster could be rebuilt in its current state if all its machines were lost.
 
@@ -38,8 +38,37 @@ export function checkBackupDisks(facts: Facts): Finding[] {
   const members = examinationsOf(facts)
   if (members.length < facts.best.members.length) return []
   const writers = members.filter(({ backup }) => backup !== undefined)
-  const isAtRisk = writers.length > 0 && writers.every(({ isBackupWithData }) => isBackupWithData)
+  const isAtRisk =
+    writers.length > 0 &&
+    writers.every(({ backup, isBackupWithData }) => isBackupWithData && !backup?.command)
   return isAtRisk ? [info('backupsWithData')] : []
+}
+
+/**
+ * Says when `backup.command` last took a backup off a machine, and warns about each member at which the command fails.
+ * Each member sends its own backups, so one member whose command works keeps the copy recent.
+ */
+export function checkBackupCommand(facts: Facts): Finding[] {
+  const senders = examinationsOf(facts).flatMap(({ backup, name, user }) =>
+    backup?.command ? [{ name, user, everyHours: backup.everyHours, ...backup.command }] : [],
+  )
+  if (senders.length === 0) return []
+  const failures = senders.flatMap(({ failure, minutes, name, user }) => {
+    if (failure === undefined) return []
+    if (failure.cause === 'time') return [warn('backupCommandSlow', { name, minutes })]
+    const code = failure.cause === 'start' ? 'backupCommandMissing' : 'backupCommandFailed'
+    return [warn(code, { name, user, code: failure.code })]
+  })
+  const [newest] = senders
+    .flatMap(({ everyHours, last, name }) => (last ? [{ everyHours, name, ...last }] : []))
+    .toSorted((one, other) => other.writtenMs - one.writtenMs)
+  if (newest === undefined) return [...failures, info('backupNotSent')]
+  const { everyHours, name, sentMs, writtenMs } = newest
+  // Without a failure, an old copy is no fault of the command: the machines were off, or `backupOld` names the cause.
+  const isOld = failures.length > 0 && facts.nowMs - writtenMs > 2 * everyHours * 3_600_000
+  return isOld
+    ? [bad('backupSentOld', { ageMs: facts.nowMs - writtenMs, name }), ...failures]
+    : [...failures, ok('backupSent', { ageMs: Math.max(0, facts.nowMs - sentMs), name })]
 }
 
 /**

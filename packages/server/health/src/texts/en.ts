@@ -98,13 +98,24 @@ export const en = {
     '{name} has {open} of {max} files and connections open. Set LimitNOFILE=65536 in its service.',
   backup: 'The last backup is {ageMs:duration} old, at {name}.',
   backupOld:
-    'The last backup is {ageMs:duration} old, at {name}. Look at its log, and run: tranca backup --out FILE',
+    'The last backup is {ageMs:duration} old, at {name}. Look at its log to see why it writes no new one. Until that is repaired, keep a copy by hand: tranca backup --out FILE',
   neverBackedUp:
     '{name} has no backup that can be read. The first one comes by itself, a minute after the setup or a restore. If none comes, look at its log.',
   memberBeforeRestore:
     '{name} has data from before the restore, and must join again. Use tranca node repair on its machine, or get a line to join with: tranca member invite {name:arg}',
   backupsWithData:
-    'All backups are on the disks that have the data. Copy them to another place, or set backup.directory.',
+    'All backups are on the disks that have the data. Set backup.command, so that each one is copied to another place: see docs/backup-copies.md.',
+  backupSent: 'A backup last left the machine {ageMs:duration} ago, from {name}.',
+  backupNotSent:
+    'No backup has left the machines yet. Each member runs backup.command when it has written one.',
+  backupSentOld:
+    'The newest backup that has left the machines is {ageMs:duration} old, from {name}. A restore after a loss of all machines would lack everything since then. Repair backup.command: see docs/backup-copies.md.',
+  backupCommandMissing:
+    'Backups do not leave {name}: the program of backup.command does not start ({code}). Check that it is installed, and that the user {user} may run it. The service sees nothing in /home, /root and /tmp.',
+  backupCommandFailed:
+    'Backups do not leave {name}: backup.command has failed with exit status {code}, and will be repeated. Check the destination, and the credentials of the user {user}. To see its messages, run it by hand as that user: see docs/backup-copies.md.',
+  backupCommandSlow:
+    'Backups do not leave {name}: backup.command was killed after {minutes:number} min, and will be repeated. Check the connection to the destination. If the copy needs more time, raise backup.commandMinutes.',
   recoveryFileOutdated:
     'The recovery file of {atMs:moment} has other settings than the members ({list}). A restore would use those of the file. If the members are right, run: tranca backup --recovery-file FILE',
   upgradeSame:

@@ -101,13 +101,24 @@ export const ptBr: Readonly<Record<keyof typeof en, string>> = {
     '{name} tem {open} de {max} arquivos e conexões abertos. Escreva LimitNOFILE=65536 no serviço dele.',
   backup: 'O último backup tem {ageMs:duration}, em {name}.',
   backupOld:
-    'O último backup tem {ageMs:duration}, em {name}. Veja o log dele e execute: tranca backup --out ARQUIVO',
+    'O último backup tem {ageMs:duration}, em {name}. Veja no log dele por que não grava outro. Até isso ser corrigido, guarde uma cópia à mão: tranca backup --out ARQUIVO',
   neverBackedUp:
     '{name} não tem nenhum backup que possa ser lido. O primeiro é gravado sozinho, um minuto depois da instalação ou de uma restauração. Se não vier, veja o log.',
   memberBeforeRestore:
     '{name} tem dados de antes da restauração e precisa entrar de novo. Use tranca node repair na máquina dele, ou gere uma linha de entrada com: tranca member invite {name:arg}',
   backupsWithData:
-    'Todos os backups estão nos mesmos discos que os dados. Copie-os para outro lugar, ou altere backup.directory.',
+    'Todos os backups estão nos mesmos discos que os dados. Defina backup.command, para que cada um seja copiado para outro lugar: veja docs/pt-BR/copias-externas.md.',
+  backupSent: 'Um backup saiu da máquina pela última vez há {ageMs:duration}, de {name}.',
+  backupNotSent:
+    'Nenhum backup saiu das máquinas ainda. Cada membro executa backup.command depois de gravar um.',
+  backupSentOld:
+    'O backup mais recente que saiu das máquinas tem {ageMs:duration}, de {name}. Se todas as máquinas se perderem, a restauração não terá nada do que veio depois. Corrija backup.command: veja docs/pt-BR/copias-externas.md.',
+  backupCommandMissing:
+    'Os backups não saem de {name}: o programa de backup.command não inicia ({code}). Confira se ele está instalado e se o usuário {user} pode executá-lo. O serviço não enxerga nada em /home, /root e /tmp.',
+  backupCommandFailed:
+    'Os backups não saem de {name}: backup.command falhou com o status de saída {code} e será repetido. Confira o destino e as credenciais do usuário {user}. Para ver as mensagens, execute-o à mão com esse usuário: veja docs/pt-BR/copias-externas.md.',
+  backupCommandSlow:
+    'Os backups não saem de {name}: backup.command foi encerrado depois de {minutes:number} min e será repetido. Confira a conexão com o destino. Se a cópia precisa de mais tempo, aumente backup.commandMinutes.',
   recoveryFileOutdated:
     'O arquivo de recuperação de {atMs:moment} tem uma configuração diferente da dos membros ({list}). Uma restauração usaria a do arquivo. Se a dos membros está certa, execute: tranca backup --recovery-file ARQUIVO',
   upgradeSame:

@@ -361,13 +361,22 @@ export const topics: readonly Topic[] = [
   },
   {
     title: ['Backups and the recovery file', 'Backups e arquivo de recuperação'],
-    guides: [['recovery.md', 'recuperacao.md']],
+    guides: [
+      ['recovery.md', 'recuperacao.md'],
+      ['backup-copies.md', 'copias-externas.md'],
+    ],
     codes: {
       backupOld: 'bad',
+      backupSentOld: 'bad',
       neverBackedUp: 'warn',
+      backupCommandMissing: 'warn',
+      backupCommandFailed: 'warn',
+      backupCommandSlow: 'warn',
       recoveryFileOutdated: 'warn',
       backupsWithData: 'info',
+      backupNotSent: 'info',
       backup: 'ok',
+      backupSent: 'ok',
     },
   },
   {

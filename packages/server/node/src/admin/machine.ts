@@ -19,18 +19,18 @@ export class Machine implements Part {
   readonly #context: NodeContext
   readonly #security: Pick<Security, 'certificateEnds'>
   readonly #startedMs: number
-  #access: Config['access']
+  /** The sections of the configuration that a reload can change. */
+  #reloaded: Pick<Config, 'access' | 'backup'> | undefined
   #mistake: string | undefined
 
   constructor(context: NodeContext, security: Pick<Security, 'certificateEnds'>) {
     this.#context = context
     this.#security = security
     this.#startedMs = context.environment.clock.nowMs()
-    this.#access = context.config.access
   }
 
-  reloaded({ access }: Config): void {
-    this.#access = access
+  reloaded({ access, backup }: Config): void {
+    this.#reloaded = { access, backup }
     this.#mistake = undefined
   }
 
@@ -75,7 +75,7 @@ export class Machine implements Part {
       ])
     const ends = this.#security.certificateEnds?.() ?? {}
     const servers = environment.directoryServers?.()
-    const current = { ...config, access: this.#access }
+    const current = { ...config, ...this.#reloaded }
     const written = replica() && ledger().history.recoveryFile
     return {
       wallMs: environment.clock.wallMs(),

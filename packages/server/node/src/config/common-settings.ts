@@ -28,11 +28,12 @@ export function commonSettings(config: Config): Readonly<Record<string, string>>
  * each as a value or a hash. The ledger stores the result, so do not change its format.
  */
 export function recoverySettings(config: Config): Readonly<Record<string, string>> {
-  const { http, license, tls } = config
+  const { backup, http, license, tls } = config
   return {
     balancer: '',
     'http.directory': '',
     ...commonSettings(config),
+    'backup.command': backup.command === undefined ? '' : shortHash(backup.command),
     'http.hosts': shortHash(http.hosts.join()),
     'license.borrowKey': license?.borrowKey === undefined ? '' : hashOfFile(license.borrowKey),
     'license.validation': license?.validation === undefined ? '' : shortHash(license.validation.url),

@@ -7,7 +7,11 @@ const live: ReadonlySet<string> = new Set(['access', 'foundedFile', 'log'])
 /** Returns the top-level configuration fields that have changed and take effect only after a restart. */
 export function fieldsForRestart(now: Config, next: Config): string[] {
   const fields = new Set([...Object.keys(now), ...Object.keys(next)])
-  const textOf = (config: Config, field: string) => JSON.stringify(config[field as keyof Config])
+  // Of the section `backup`, a reload applies only the command and its time limit.
+  const textOf = (
+    { backup: { command: _, commandMinutes: __, ...backup }, ...rest }: Config,
+    field: string,
+  ) => JSON.stringify({ ...rest, backup }[field as keyof Config])
   return [...fields].filter((field) => !live.has(field) && textOf(now, field) !== textOf(next, field))
 }
 

@@ -2,6 +2,7 @@ import { isIPv6 } from 'node:net'
 import { type AddressUse, isHost, readAddress, roles, limits as wireLimits } from '@tranca/protocol'
 import { z } from 'zod'
 import { limits } from '../limits.ts'
+import { backupCommandSchema } from './backup-command.ts'
 import { directorySchema } from './directory.ts'
 import { complaintAboutProxy, complaintAboutUrl } from './validation-url.ts'
 import { virtualAddressSchema } from './virtual-address.ts'
@@ -471,8 +472,12 @@ export const configSchema = z.strictObject({
       everyHours: z.int().min(1).max(168).default(24),
       /** The number of backup files to keep. Older backups of this member are deleted. */
       keep: z.int().min(1).max(1_000).default(14),
+      /** The command that copies each finished backup to another place, such as `rclone copy %p store:erp`. */
+      command: backupCommandSchema.optional(),
+      /** The time after which a run of `command` is killed. */
+      commandMinutes: z.int().min(1).max(1_440).default(60),
     })
-    .default({ everyHours: 24, keep: 14 }),
+    .default({ everyHours: 24, keep: 14, commandMinutes: 60 }),
   log: z
     .strictObject({ level: z.enum(['trace', 'debug', 'info', 'warn', 'error', 'silent']).default('info') })
     .default({ level: 'info' }),

@@ -75,7 +75,7 @@ export interface Part {
   raftTick?(): void
   /**
    * Called after the configuration was reloaded. Only the sections `access` and `log` of the new `config` are in
-   * effect.
+   * effect, and the backup command.
    */
   reloaded?(config: Config): void
   /** Called when a reload of the configuration has failed because the new configuration is invalid. */

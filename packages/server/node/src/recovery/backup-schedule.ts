@@ -1,3 +1,4 @@
+import { join } from 'node:path'
 import {
   type BackupHead,
   type Disk,
@@ -25,6 +26,13 @@ const SUFFIX = /^(\d{4})(\d\d)(\d\d)T(\d\d)(\d\d)(\d\d)Z-i\d+\.tranca$/
 /** The suffix that a backup's file name has while the file is being written. */
 const UNFINISHED = '.part'
 
+/** A finished backup in this member's backup directory. */
+export interface BackupFile {
+  readonly name: string
+  readonly path: string
+  readonly writtenMs: number
+}
+
 /**
  * Writes a backup of this member to a directory every few hours, and keeps only the latest backups. Each member
  * writes its own backups.
@@ -36,6 +44,7 @@ export class BackupSchedule {
   readonly #prefix: string
   readonly #open: () => Promise<OpenBackup>
   readonly #incarnation: () => string
+  readonly #onWritten: (() => void) | undefined
   readonly #disk: Disk
   readonly #clock: Clock
   readonly #logger: Logger
@@ -64,6 +73,8 @@ export class BackupSchedule {
      * Returns the id of the cluster's incarnation (its life between two restores), or '' while the member has no data.
      */
     incarnation: () => string
+    /** Called after each new backup, when the oldest ones have been deleted. */
+    onWritten?: () => void
     disk: Disk
     clock: Clock
     logger: Logger
@@ -75,6 +86,7 @@ export class BackupSchedule {
     this.#prefix = `${options.cluster}-${options.name}-`
     this.#open = options.open
     this.#incarnation = options.incarnation
+    this.#onWritten = options.onWritten
     this.#disk = options.disk
     this.#clock = options.clock
     this.#logger = options.logger
@@ -117,6 +129,19 @@ export class BackupSchedule {
   /** Checks that the last backup still exists and is readable. If not, the next backup is scheduled sooner. */
   check(): Promise<void> {
     return this.#waitFor(this.#findLastBackup(), limits.backupLookMs)
+  }
+
+  /** Lists this member's finished backups, the newest first. */
+  async files(): Promise<BackupFile[]> {
+    const names = await this.#listOwnBackups()
+    return names
+      .toReversed()
+      .map((name) => ({ name, path: join(this.#directory, name), writtenMs: this.#timeOf(name)! }))
+  }
+
+  /** Returns false for a backup that is damaged or cannot be read. */
+  async isReadable(name: string): Promise<boolean> {
+    return (await this.#headOf(name)) !== undefined
   }
 
   async stop(): Promise<void> {
@@ -233,6 +258,7 @@ export class BackupSchedule {
         await backup.close()
       }
       await this.#prune(backup.head.incarnation)
+      this.#onWritten?.()
       this.#scheduleNext()
     } catch (error) {
       if (this.#isStopped) return this.#logger.info('a backup was given up, because the member stops')

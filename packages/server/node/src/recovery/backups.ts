@@ -1,21 +1,25 @@
 import type { Result } from '@tranca/ledger'
 import type { RequestOf } from '@tranca/protocol'
+import { runUserCommand } from '@tranca/tool/internal/user-command'
 import type { Sentence } from '@tranca/tool/sentences'
+import type { Config } from '../config/schema.ts'
 import { randomHex } from '../environment/environment.ts'
 import type { NodeContext } from '../parts/context.ts'
 import type { Part } from '../parts/part.ts'
 import { openBackup } from './backup.ts'
 import { BackupHandler } from './backup-handler.ts'
 import { BackupSchedule } from './backup-schedule.ts'
+import { BackupSender } from './backup-sender.ts'
 
 /**
  * Provides the backups of this member: those that an administrator downloads, and those that the member writes to its
- * backup folder.
+ * backup folder and gives to `backup.command`.
  */
 export class Backups implements Part {
   readonly #everyHours: number
   readonly #handler: BackupHandler
   readonly #schedule: BackupSchedule | undefined
+  readonly #sender: BackupSender | undefined
   readonly #incarnation: () => string
   #checkedIncarnation: string
 
@@ -35,6 +39,18 @@ export class Backups implements Part {
         name,
         open,
         incarnation: this.#incarnation,
+        onWritten: () => this.#sender?.wake(),
+        disk,
+        clock,
+        logger,
+      })
+    this.#sender =
+      disk &&
+      new BackupSender({
+        settings: config.backup,
+        recordFile: `${backupFolder}/${config.cluster}-${name}-sent.json`,
+        backups: this.#schedule!,
+        run: runUserCommand,
         disk,
         clock,
         logger,
@@ -58,6 +74,11 @@ export class Backups implements Part {
 
   start(): void {
     this.#schedule?.start()
+    this.#sender?.wake()
+  }
+
+  reloaded({ backup }: Config): void {
+    this.#sender?.configure(backup)
   }
 
   /**
@@ -77,10 +98,13 @@ export class Backups implements Part {
   async examine(): Promise<object> {
     await this.#schedule?.check()
     const { lastMs = 0, failures = 0 } = this.#schedule ?? {}
-    return this.#schedule === undefined ? {} : { backup: { everyHours: this.#everyHours, lastMs, failures } }
+    const command = this.#sender?.report
+    const backup = { everyHours: this.#everyHours, lastMs, failures, ...(command && { command }) }
+    return this.#schedule === undefined ? {} : { backup }
   }
 
   async stop(): Promise<void> {
+    this.#sender?.stop()
     await this.#handler.close()
     await this.#schedule?.stop()
   }

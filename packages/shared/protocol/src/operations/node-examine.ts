@@ -130,6 +130,23 @@ const examination = map({
       everyHours: count,
       lastMs: documented(wallMs, 'When the last good backup was written; 0: none is known.'),
       failures: documented(count, 'Failed attempts since the start.'),
+      command: optional(
+        map({
+          minutes: documented(count, 'The time limit of one run.'),
+          last: optional(
+            map({ writtenMs: wallMs, sentMs: wallMs }),
+            'The newest backup that the command has taken; absent: none.',
+          ),
+          failure: optional(
+            map({
+              cause: documented(word, '`start`, `exit` or `time`.'),
+              code: documented(word, "The system's error code, the exit code, or a signal."),
+            }),
+            'Why the last run has failed; absent: it has not.',
+          ),
+        }),
+        'The state of `backup.command`; absent: none is configured.',
+      ),
     }),
     'Scheduled backups; absent: none are configured here.',
   ),

@@ -105,7 +105,7 @@ function problemOf(issue: Issue, found: unknown): FileProblem {
 /** Messages reach logs, so they show no secret: not a whole file, not such a field, not the login of a URL. */
 function shown(value: unknown, path: readonly PropertyKey[]): string | undefined {
   if (value === undefined || typeof value === 'object' || path.length === 0) return undefined
-  if (/(password|secret|token|webhook|^pin)$/i.test(String(path.at(-1)))) return undefined
+  if (/(password|secret|token|webhook|command|^pin)$/i.test(String(path.at(-1)))) return undefined
   if (typeof value !== 'string') return String(value)
   return JSON.stringify(shorten(value.replace(/\/\/[^/]*@/, '//***@')))
 }
