@@ -39,6 +39,8 @@ const programs = {
   mysql8: { specs: ['mysql-server=8.4.2', 'mysql-client=8.4.2'], folders: ['bin'], staysOffPath: true },
   // Before version 15, PostgreSQL keeps its statistics in files of another process.
   postgres14: { specs: ['postgresql=14.23'], folders: ['bin'], staysOffPath: true },
+  // The folder has rclone, and `weed` as a local S3 server.
+  s3: { specs: ['seaweedfs=4.18', 'rclone=1.73.3'], folders: ['bin'], staysOffPath: true },
   ruff: { specs: ['ruff=0.16.9'], folders: ['bin'] },
   mypy: { specs: ['mypy=2.3.0'], folders: ['bin'] },
 }

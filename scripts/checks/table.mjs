@@ -397,7 +397,7 @@ const ofReleases = [
   { name: 'calm', full: drill('calm --minutes 30'), ...realMembers },
   {
     name: 'production-year',
-    full: drill('production cable key certificates lose-one lose-all upgrade'),
+    full: drill('production cable key certificates lose-one lose-all copies upgrade'),
     long: drill('production'),
     ...installedPackage,
   },

@@ -89,18 +89,20 @@ export async function downloadPackages(root: string, lines: readonly string[]): 
   await withApt(equippedRoot(root), ['install', '--yes', '--download-only', ...names])
 }
 
+/** The folder of a member in which `downloadAside` puts packages. */
+export const ASIDE = '/var/cache/aside'
+
 /** Fetches packages for members into a folder where apt does not look, and returns the line of apt.conf that makes it look. */
 export async function downloadAside(root: string, names: readonly string[]): Promise<string> {
-  const folder = '/var/cache/aside'
-  mkdirSync(join(root, folder, 'partial'), { recursive: true })
+  mkdirSync(join(root, ASIDE, 'partial'), { recursive: true })
   await withApt(root, ['update'])
   await withApt(root, [
     'install',
     '--yes',
     '--download-only',
     '-o',
-    `Dir::Cache::archives=${folder}`,
+    `Dir::Cache::archives=${ASIDE}`,
     ...names,
   ])
-  return `Dir::Cache::archives "${folder}";\n`
+  return `Dir::Cache::archives "${ASIDE}";\n`
 }

@@ -1,6 +1,7 @@
 import { releases } from '@tranca/drills/earlier-build'
 import type { Administrator } from './administrator.ts'
 import { type AlarmOptions, playAlarms } from './alarms.ts'
+import { loseAllWithCopies, storePackages } from './backup-store.ts'
 import { runFailoverDrill } from './failover-drill.ts'
 import { cutAllPower, cutLeaderPower, drain, kill, promote, pullHardlocks } from './faults.ts'
 import { loseAll, loseOne, loseTwo } from './losses.ts'
@@ -22,6 +23,8 @@ export interface Act {
   readonly startsFromLastRelease?: boolean
   /** These acts share an installation whose machines Ansible can reach. */
   readonly usesPlaybook?: boolean
+  /** The Debian packages that the act installs. The machines have no internet, so these are downloaded before. */
+  readonly packages?: readonly string[]
   /** The lines that it must leave in the audit trail: see `Played`. */
   readonly explains: readonly string[] | ((options: AlarmOptions) => readonly string[])
   /** Starts with a healthy cluster, and repairs what it breaks. It may return a text for the report. */
@@ -91,6 +94,12 @@ export const acts: Readonly<Record<string, Act>> = {
   },
   'lose-two': { about: 'only the witness is left', explains: restored, run: loseTwo },
   'lose-all': { about: 'only a backup and the recovery file are left', explains: restored, run: loseAll },
+  copies: {
+    about: 'rclone, aws and scp send the backups away; then only those copies are left',
+    packages: storePackages,
+    explains: restored,
+    run: loseAllWithCopies,
+  },
   upgrade: {
     about: `from release ${releases.last}; then each member is off once`,
     startsFromLastRelease: true,
@@ -104,7 +113,7 @@ export const acts: Readonly<Record<string, Act>> = {
     run: repeatPlaybook,
   },
   'playbook-change': {
-    about: 'Ansible adds an ERP server, a new key and another address for alarms',
+    about: 'Ansible adds an ERP server, a new key, a backup command and another address for alarms',
     usesPlaybook: true,
     explains: ['license.key by'],
     run: changeByPlaybook,

@@ -3,7 +3,7 @@ import { join, resolve } from 'node:path'
 import { releases } from '@tranca/drills/earlier-build'
 import { type Check, defineDrill, type Surroundings } from '@tranca/drills/runner'
 import { UsageError } from '@tranca/tool'
-import { freshRoot } from '../package/root.ts'
+import { downloadAside, freshRoot } from '../package/root.ts'
 import { type Act, acts, shortActs, shortFaults } from './acts.ts'
 import { Administrator } from './administrator.ts'
 import { type AlarmOptions, drawRounds } from './alarms.ts'
@@ -34,6 +34,8 @@ async function playSite(
 ): Promise<boolean> {
   if (chosen.length === 0) return true
   const earlier = isOld ? await buildLastRelease(home, root) : undefined
+  const packages = chosen.flatMap(([, act]) => act.packages ?? [])
+  if (packages.length > 0) await downloadAside(root, packages)
   return withSite({ folder: work, root, checkout: earlier?.checkout ?? home }, async (site) => {
     const holds = async (name: string, part: () => Promise<unknown>): Promise<boolean> => {
       checks.push(await play(name, part, { ...surroundings, report: () => site.report() }))

@@ -36,7 +36,7 @@ export async function loseAll(site: Site, administrator: Administrator): Promise
   })
 }
 
-async function finishRestore(site: Site, administrator: Administrator): Promise<void> {
+export async function finishRestore(site: Site, administrator: Administrator): Promise<void> {
   await site.expectOutage('noHardlock')
   await administrator.follow('recovery.md', 'Hardlocks after a restore')
   await site.expectOutage('sequencesHeld')

@@ -97,8 +97,14 @@ export async function changeByPlaybook(site: Site): Promise<void> {
   controller.editInventory(`[${CLIENT}]`, `[${CLIENT}, appserver-2]`)
   controller.editInventory('ti@example.com', 'plantao@example.com')
   controller.editInventory('# language:', 'language:')
+  controller.editInventory(/# backup-command: .*/, 'backup-command: cp %p /var/lib/tranca')
   await controller.succeed(CHANGE)
   assert.equal(await serial(), first + 2)
+  await site.until('each member has run the backup command', async () =>
+    members.every((name) =>
+      readdirSync(machines.path(name, '/var/lib/tranca')).some((file) => file.endsWith('.tranca')),
+    ),
+  )
   const mails = [...outside.mails().values()].filter((mail) => mail.includes('To: plantao@example.com'))
   assert.equal(mails.filter((mail) => /teste/i.test(mail)).length, members.length, 'test mails in Portuguese')
   cpSync(controller.path('erp/appserver-2'), machines.path('n3', 'new'), { recursive: true })
