@@ -3047,7 +3047,22 @@ OPERATIONS = {
                             "isConfigured",
                         ),
                     ),
-                    ("backup", Keyed("everyHours", "lastMs", "failures")),
+                    (
+                        "backup",
+                        Keyed(
+                            "everyHours",
+                            "lastMs",
+                            "failures",
+                            (
+                                "command",
+                                Keyed(
+                                    "minutes",
+                                    ("last", Keyed("writtenMs", "sentMs")),
+                                    ("failure", Keyed("cause", "code")),
+                                ),
+                            ),
+                        ),
+                    ),
                     ("http", Keyed("address", "trouble")),
                     (
                         "directory",
