@@ -26,6 +26,8 @@ export interface Row extends Sight {
    * move the address, such as a brief pause of a process.
    */
   readonly needlessDrops: number
+  /** Whether the leader's machine lacked its own address at the end of the fault. */
+  readonly hasLostOwn: boolean
 }
 
 /** Both are watched for a while after they are served: a second owner may come late. */
@@ -84,13 +86,14 @@ export const address = defineDrill({
     for (const line of table(rows, wanted, movers)) say(line)
     if (json !== undefined)
       writeFileSync(json, `${JSON.stringify({ format: 1, machine: thisMachine(), rows }, undefined, 2)}\n`)
-    const trialsWith = (count: 'twoOwnersMs' | 'needlessDrops') =>
+    const trialsWith = (isBroken: (row: Row) => boolean) =>
       rows
-        .filter((row) => row.mover === 'tranca' && row[count] > 0)
+        .filter((row) => row.mover === 'tranca' && isBroken(row))
         .map((row) => `${row.fault} ${row.trial}: ${textOf(row)}`)
     return [
-      { promise: 'never two owners', violations: trialsWith('twoOwnersMs') },
-      { promise: 'a brief stall does not cost the address', violations: trialsWith('needlessDrops') },
+      { promise: 'never two owners', violations: trialsWith((row) => row.twoOwnersMs > 0) },
+      { promise: 'a brief stall does not cost the address', violations: trialsWith((row) => row.needlessDrops > 0) },
+      { promise: 'a machine keeps its own address', violations: trialsWith((row) => row.hasLostOwn) },
     ]
   },
 })
@@ -148,13 +151,14 @@ export async function drillMover(
         await served(watcher, monotonicMs(), signal, serves)
         const toMs = monotonicMs()
         const needlessDrops = fault.keepsAddress ? drops : 0
+        const hasLostOwn = !(await lab.has(leader.name, lab.ownOf(leader.name)))
         await fault.mend(struck)
         await cluster.whenReady({ signal, timeoutMs: limits.patienceMs })
         await served(watcher, monotonicMs(), signal)
         await delay(AFTER_MS, undefined, { signal })
         const { silentMs, laterMs } = watcher.between(fromMs, toMs)
         const { twoOwnersMs } = watcher.between(oneOwnerMs, monotonicMs())
-        onRow({ mover, fault: fault.name, trial, silentMs, laterMs, twoOwnersMs, needlessDrops })
+        onRow({ mover, fault: fault.name, trial, silentMs, laterMs, twoOwnersMs, needlessDrops, hasLostOwn })
       }
     }
   })
@@ -169,10 +173,11 @@ async function served(
   await until('clients are served', () => watcher.isServed(sinceMs, who), { signal })
 }
 
-function textOf({ silentMs, twoOwnersMs, needlessDrops }: Row): string {
+function textOf({ silentMs, twoOwnersMs, needlessDrops, hasLostOwn }: Row): string {
   const owners = twoOwnersMs > 0 ? `TWO OWNERS for ${Math.round(twoOwnersMs)} ms` : 'one owner'
   const silences = Object.entries(silentMs).map(([client, ms]) => `${Math.round(ms)} ms (${client})`)
-  return `no answer for ${silences.join(', ')}; ${owners}${needlessDrops > 0 ? '; DROPPED' : ''}`
+  const harms = `${needlessDrops > 0 ? '; DROPPED' : ''}${hasLostOwn ? '; OWN ADDRESS LOST' : ''}`
+  return `no answer for ${silences.join(', ')}; ${owners}${harms}`
 }
 
 function table(rows: readonly Row[], wanted: readonly Fault[], movers: readonly Mover[]): string[] {

@@ -1,6 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import type { Admin } from '@tranca/client'
 import type { DevCluster, DevMember } from '@tranca/dev-cluster'
+import { until } from '@tranca/tool/until'
 import type { Lab } from './lab.ts'
 import type { Client } from './watcher.ts'
 
@@ -160,6 +161,20 @@ export const faults: readonly Fault[] = [
       }
     },
     mend: heal,
+  },
+  {
+    name: 'reapply',
+    summary: "a tool applies the addresses of the leader's machine again, and later the leader is stopped",
+    async strike({ cluster, lab, leader, signal }) {
+      await lab.flush(leader.name)
+      await until('the address is back at the leader', () => lab.has(leader.name, lab.address), { signal })
+      await lab.applyOwn(leader.name)
+      await cluster.stop(leader.name)
+    },
+    async mend(struck) {
+      await struck.lab.applyOwn(struck.leader.name)
+      await restart(struck)
+    },
   },
   {
     name: 'squatter',

@@ -48,7 +48,7 @@ vrrp_instance tranca {
   virtual_router_id 55
   priority 100
   advert_int 1
-  virtual_ipaddress { ${address}/24 }
+  virtual_ipaddress { ${address}/32 }
   track_script { tranca_leads }
 }
 `

@@ -167,9 +167,37 @@ export class Lab {
 
   /** Resolves when the address that moves is no longer at this host. */
   async dropped(place: string, signal: AbortSignal): Promise<void> {
-    const isGone = async () =>
-      (await this.#ip('-n', this.#space(place), '-o', 'addr', 'show', 'to', this.address)) === ''
-    await until(`${place} without the address`, isGone, { signal })
+    await until(`${place} without the address`, async () => !(await this.has(place, this.address)), { signal })
+  }
+
+  async has(place: string, address: string): Promise<boolean> {
+    const show = ['addr', 'show', 'dev', 'eth0', 'to', address]
+    return (await this.#ip('-n', this.#space(place), '-o', ...show)) !== ''
+  }
+
+  /**
+   * Removes all addresses of a host's interface, as a tool does that applies them again. The host still reaches the other
+   * members, from its loopback interface. So a leader certainly renews the virtual address before `applyOwn`.
+   */
+  async flush(place: string): Promise<void> {
+    const own = this.addressOf(place)
+    const commands = [
+      `addr add ${own}/32 dev lo`,
+      'addr flush dev eth0 scope global',
+      `route add ${addressOf(this.#subnet, 0)}/24 dev eth0 src ${own} metric 1`,
+    ]
+    // One process runs all commands, so that the host is without a route for too short a time to cause an election.
+    await this.#run('sh', ['-c', `printf '%s\\n' "$@" | ip -n ${this.#space(place)} -batch -`, 'sh', ...commands])
+  }
+
+  /** Gives a host its own addresses, and undoes `flush`. */
+  async applyOwn(place: string): Promise<void> {
+    const [space, own] = [this.#space(place), this.addressOf(place)]
+    await this.#ip('-n', space, 'addr', 'replace', `${own}/24`, 'dev', 'eth0')
+    if (this.#family === 6)
+      await this.#ip('-n', space, 'addr', 'replace', this.#withPrefix(this.ownOf(place)), 'dev', 'eth0', 'nodad')
+    await this.#ip('-n', space, 'addr', 'flush', 'dev', 'lo', 'to', own)
+    await this.#ip('-n', space, 'route', 'flush', 'proto', 'boot')
   }
 
   async remove(): Promise<void> {
@@ -197,12 +225,11 @@ export class Lab {
       await this.#ip('link', 'add', 'eth0', 'netns', space, 'type', 'veth', ...peer)
       await this.#ip('-n', hub, 'link', 'set', place, 'master', 'switch', 'up')
       await this.#ip('-n', space, 'link', 'set', 'lo', 'up')
-      await this.#ip('-n', space, 'addr', 'add', `${this.addressOf(place)}/24`, 'dev', 'eth0')
       await this.#ip('-n', space, 'link', 'set', 'eth0', 'up')
-      if (this.#family === 6) {
-        const own = this.#withPrefix(this.ownOf(place))
-        await this.#ip('-n', space, 'addr', 'add', own, 'dev', 'eth0', 'nodad')
-      }
+      // A new network namespace inherits `promote_secondaries` from this machine. The hosts get the kernel's default.
+      const stock = 'for name in all eth0; do echo 0 >/proc/sys/net/ipv4/conf/$name/promote_secondaries; done'
+      await this.#ip('netns', 'exec', space, 'sh', '-c', stock)
+      await this.applyOwn(place)
     }
   }
 
