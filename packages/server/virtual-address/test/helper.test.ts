@@ -52,6 +52,12 @@ class Holder {
     return JSON.parse((await this.#lines.next()).value as string) as T
   }
 
+  /** Resolves when the process and its helper have ended, so that they cannot drop the address of the next test. */
+  async end(): Promise<void> {
+    this.child.stdin!.end()
+    await once(this.child, 'exit')
+  }
+
   /** What a check before the first start finds, by what it is about. */
   async check(): Promise<Record<string, unknown>> {
     const findings = await this.do<{ about: string; found?: string; ok: boolean }[]>('check')
@@ -63,8 +69,8 @@ class Holder {
 const LIFETIME_MS = limits.lifetimeMsMax
 
 const addresses = [
-  { family: 'IPv4', args: ['10.9.0.10', '24'], own: '10.9.0.2' },
-  { family: 'IPv6', args: ['fd09::10', '64'], own: 'fd09::2' },
+  { family: 'IPv4', args: ['10.9.0.10', '24'], own: '10.9.0.2', ownOfA: '10.9.0.1' },
+  { family: 'IPv6', args: ['fd09::10', '64'], own: 'fd09::2', ownOfA: 'fd09::1' },
 ] as const
 
 await t.test('a helper that cannot start is given up once its node is gone', async (t) => {
@@ -110,7 +116,7 @@ await t.test('the helper and a real kernel', { skip: whyNoHosts() }, async (t) =
   const open = (host: string, args: readonly string[], behind?: readonly string[]) =>
     new Holder(t, lab, host, args, behind).opened()
 
-  for (const { family, args, own } of addresses) {
+  for (const { family, args, own, ownOfA } of addresses) {
     const [address] = args
     await t.test(`${family}: taken, seen by the other host, dropped`, async (t) => {
       const [a, b] = await Promise.all([open('a', args), open('b', args)])
@@ -151,7 +157,77 @@ await t.test('the helper and a real kernel', { skip: whyNoHosts() }, async (t) =
       await b.do('drop')
       t.ok(await lab.has('b', own))
     })
+
+    await t.test(`${family}: an address that the machine has from DHCP is left alone`, async (t) => {
+      const lease = [`${own}/${args[1]}`, 'dev', 'eth0', 'valid_lft', '3600', 'preferred_lft', '3600']
+      await lab.ip('-n', lab.space('b'), 'addr', 'change', ...lease)
+      const b = await open('b', [own, args[1]])
+      t.match(await b.do('probe'), { obstacle: 'failed', reason: /permanently/ })
+      t.ok(await lab.has('b', own))
+      await lab.flush('b')
+      await lab.applyOwn('b')
+    })
+
+    for (const end of ['a drop', 'its lifetime']) {
+      await t.test(`${family}: the machine's own address, set later, outlasts ${end}`, async (t) => {
+        await lab.flush('a')
+        const a = await open('a', args)
+        await a.do(`renew ${LIFETIME_MS}`)
+        await lab.applyOwn('a')
+        t.ok(await lab.has('a', address))
+        t.equal(await lab.sourceTo('a', own), ownOfA, 'the source of outgoing connections')
+        if (end === 'a drop') await a.do('drop')
+        else {
+          await a.do('renew 2500')
+          process.kill(a.helperPid, 'SIGSTOP')
+        }
+        await lab.until('a', address, false)
+        t.ok(await lab.has('a', ownOfA))
+        process.kill(a.helperPid, 'SIGCONT')
+        await a.end()
+      })
+    }
+
+    await t.test(`${family}: a program on the same machine learns of a drop`, async (t) => {
+      const a = await open('a', args)
+      await a.do(`renew ${LIFETIME_MS}`)
+      const script = `const server = net.createServer((socket) => socket.on('error', () => {})).listen(0, () => {
+        const client = net.connect(server.address().port, '${address}', () => console.log('connected'))
+        client.on('error', ({ code }) => { console.log(code); process.exit() })
+      })`
+      const local = spawn('ip', ['netns', 'exec', lab.space('a'), process.execPath, '-e', script])
+      t.teardown(() => local.kill())
+      const lines = createInterface({ input: local.stdout })[Symbol.asyncIterator]()
+      t.equal((await lines.next()).value, 'connected')
+      await a.do('drop')
+      t.match((await lines.next()).value, /^ECONN(ABORTED|RESET)$/)
+    })
   }
+
+  for (const order of ['drop', `renew ${LIFETIME_MS}`]) {
+    await t.test(`an address of 0.6.0 goes, and the machine's own stays: ${order}`, async (t) => {
+      const a = await open('a', addresses[0].args)
+      await lab.flush('a')
+      const lifetime = ['valid_lft', '30', 'preferred_lft', '30', 'noprefixroute']
+      await lab.ip('-n', lab.space('a'), 'addr', 'add', '10.9.0.10/24', 'dev', 'eth0', ...lifetime)
+      await lab.applyOwn('a')
+      t.match(await a.do(order), { obstacle: undefined })
+      t.notMatch(await lab.ip('-n', lab.space('a'), 'addr', 'show'), '10.9.0.10/24')
+      t.equal(await lab.has('a', '10.9.0.10'), order !== 'drop')
+      t.equal(await lab.sourceTo('a', '10.9.0.2'), '10.9.0.1')
+      await a.do('drop')
+      t.ok(await lab.has('a', '10.9.0.1'))
+    })
+  }
+
+  await t.test('an address in another subnet is answered for, and is no source', async (t) => {
+    const [a, b] = await Promise.all([open('a', ['10.8.0.10', '24']), open('b', ['10.8.0.10', '24'])])
+    await a.do(`renew ${LIFETIME_MS}`)
+    t.ok('hardware' in (await b.do('probe')))
+    t.equal(await lab.sourceTo('a', '10.9.0.2'), '10.9.0.1')
+    await a.do('drop')
+    t.notOk(await lab.has('a', '10.8.0.10'))
+  })
 
   await t.test('the helper drops it at the end of the lease, when its node stands still', async (t) => {
     const a = await open('a', addresses[0].args)

@@ -29,12 +29,30 @@ export class Lab {
     await this.ip('netns', 'add', this.space('b'))
     const peer = ['peer', 'name', 'eth0', 'netns', this.space('b')]
     await this.ip('link', 'add', 'eth0', 'netns', this.space('a'), 'type', 'veth', ...peer)
-    for (const [at, host] of ['a', 'b'].entries()) {
+    for (const host of ['a', 'b']) {
       await this.ip('-n', this.space(host), 'link', 'set', 'lo', 'up')
       await this.ip('-n', this.space(host), 'link', 'set', 'eth0', 'up')
-      await this.ip('-n', this.space(host), 'addr', 'add', `10.9.0.${at + 1}/24`, 'dev', 'eth0')
-      await this.ip('-n', this.space(host), 'addr', 'add', `fd09::${at + 1}/64`, 'dev', 'eth0', 'nodad')
+      await this.flush(host)
+      await this.applyOwn(host)
     }
+  }
+
+  /** Removes a host's addresses, and resets `promote_secondaries` to the kernel's default. */
+  async flush(host: string): Promise<void> {
+    const stock = 'for name in all eth0; do echo 0 >/proc/sys/net/ipv4/conf/$name/promote_secondaries; done'
+    await this.ip('netns', 'exec', this.space(host), 'sh', '-c', stock)
+    await this.ip('-n', this.space(host), 'addr', 'flush', 'dev', 'eth0', 'scope', 'global')
+  }
+
+  async applyOwn(host: string): Promise<void> {
+    const last = host === 'a' ? 1 : 2
+    await this.ip('-n', this.space(host), 'addr', 'add', `10.9.0.${last}/24`, 'dev', 'eth0')
+    await this.ip('-n', this.space(host), 'addr', 'add', `fd09::${last}/64`, 'dev', 'eth0', 'nodad')
+  }
+
+  /** The source address of a host's connections to this address. Rejects if the host has no route there. */
+  async sourceTo(host: string, address: string): Promise<string> {
+    return JSON.parse(await this.ip('-n', this.space(host), '-j', 'route', 'get', address))[0].prefsrc
   }
 
   async remove(): Promise<void> {

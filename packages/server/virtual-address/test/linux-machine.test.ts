@@ -23,7 +23,7 @@ chmodSync(join(folder, 'ip'), 0o755)
 process.env.PATH = `${folder}:${process.env.PATH}`
 const { LinuxMachine } = await import('../src/linux/linux-machine.ts')
 
-const address = { local: '10.9.0.10', prefixlen: 24, valid_life_time: 3 }
+const address = { local: '10.9.0.10', prefixlen: 32, valid_life_time: 3 }
 const view = (addresses: readonly object[]): string =>
   `${JSON.stringify([{ ifname: 'eth0', flags: ['UP', 'LOWER_UP'], address: '02::1', addr_info: addresses }])}\n`
 

@@ -34,6 +34,7 @@ function restartedBy(folder: string, states: Readonly<Record<string, string>>, d
   }
   const here = script
     .replaceAll('/run/systemd/system', folder)
+    .replaceAll('/proc/sys/net/ipv4/conf/all', folder)
     .replaceAll('/usr/bin/tranca', 'tranca')
     .replaceAll('/etc/tranca', folder)
     .replaceAll('/var/lib/tranca', join(folder, data))
@@ -56,6 +57,18 @@ t.test('an upgrade protects a member before its restart, and goes on after a ref
   t.equal(upgrade(), `tranca node protect --config ${folder}/node.yml\nrestart tranca.service\n`)
   writeFileSync(join(folder, 'node.founded'), '')
   t.equal(upgrade(), 'restart tranca.service\n')
+  t.end()
+})
+
+t.test("an upgrade keeps an old member from deleting its machine's own address", { skip }, (t) => {
+  const folder = t.testdir({ 'node.yml': 'id: 1\n', 'node.founded': '', promote_secondaries: '0\n' })
+  const afterUpgrade = () => {
+    restartedBy(folder, { 'tranca.service': 'active' })
+    return readFileSync(join(folder, 'promote_secondaries'), 'utf8')
+  }
+  t.equal(afterUpgrade(), '0\n', 'a machine without a virtual address keeps its setting')
+  writeFileSync(join(folder, 'node.yml'), 'id: 1\nvirtualAddress:\n  address: 10.0.0.10/24\n')
+  t.equal(afterUpgrade(), '1\n')
   t.end()
 })
 

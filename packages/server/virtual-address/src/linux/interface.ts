@@ -6,6 +6,8 @@ export interface InterfaceAddress {
   readonly prefix: number
   /** Seconds after which the kernel removes it; `undefined`: it stays. */
   readonly lifetimeSeconds: number | undefined
+  /** Whether an earlier IPv4 address of the interface has the same subnet and prefix. That one is the primary address. */
+  readonly isSecondary: boolean
 }
 
 /** An interface, as `ip -json address show` reports it. */
@@ -27,16 +29,17 @@ interface IpInterface {
     readonly local?: string
     readonly prefixlen: number
     readonly valid_life_time: number
+    readonly secondary?: boolean
   }[]
 }
 
 export function interfacesOf(table: readonly unknown[] | undefined): InterfaceView[] {
   return ((table ?? []) as readonly IpInterface[]).flatMap(({ ifname, flags, address, addr_info }) => {
     if (ifname === undefined) return []
-    const addresses = (addr_info ?? []).flatMap(({ local, prefixlen, valid_life_time }) => {
+    const addresses = (addr_info ?? []).flatMap(({ local, prefixlen, valid_life_time, secondary = false }) => {
       if (local === undefined) return []
       const lifetimeSeconds = valid_life_time === FOREVER ? undefined : valid_life_time
-      return [{ address: local, prefix: prefixlen, lifetimeSeconds }]
+      return [{ address: local, prefix: prefixlen, lifetimeSeconds, isSecondary: secondary }]
     })
     const isUp = flags.includes('UP') && flags.includes('LOWER_UP')
     return [{ name: ifname, isUp, hardware: address ?? '', addresses }]

@@ -1,11 +1,13 @@
+import { writeFile } from 'node:fs/promises'
 import { isIPv6 } from 'node:net'
-import { setTimeout as delay } from 'node:timers/promises'
+import { setTimeout as delay, setImmediate as nextTurn } from 'node:timers/promises'
 import type { Outcome } from '../keeper.ts'
 import { limits } from '../limits.ts'
 import type { AddressMachine, ShortLease } from '../machine.ts'
 import { Orders } from '../orders.ts'
 import { ShortLeaseGuard } from '../short-lease.ts'
 import { Announcer } from './announcer.ts'
+import { execute } from './command.ts'
 import { canonical, type InterfaceView, interfacesOf } from './interface.ts'
 import { Ip } from './ip.ts'
 import { canKnock, knock } from './knock.ts'
@@ -21,15 +23,23 @@ export interface InterfaceAddress {
   readonly interface: string
 }
 
+type ShownAddress = InterfaceView['addresses'][number]
+
 /**
  * The address at an interface of Linux, set with iproute2. It has a lifetime, so the kernel removes it when nobody
  * renews it, even if this process is frozen. Normally this process removes it, at the end of the shorter lease.
  *
- * An address without a lifetime belongs to the configuration of the machine. It is never changed.
+ * An address without a lifetime, or with the long one of DHCP, belongs to the configuration of the machine. It is never
+ * changed.
  */
 export class LinuxMachine implements AddressMachine {
   readonly #place: InterfaceAddress
-  readonly #at: string
+  /**
+   * The prefix length with which the virtual address is set. For IPv4 it is 32, whatever the network's prefix is. With the
+   * network's prefix, the virtual address would become the subnet's primary address whenever it is set before the
+   * machine's own, and Linux deletes all secondary addresses together with the primary one. IPv6 has no such rule.
+   */
+  readonly #prefix: number
   readonly #isV6: boolean
   readonly #ip = new Ip()
   readonly #announcer: Announcer
@@ -38,6 +48,7 @@ export class LinuxMachine implements AddressMachine {
   #canKnock = false
   /** The `untilMs` that the kernel was told last. */
   #kernelMs = 0
+  #resetting: Promise<void> = Promise.resolve()
   readonly #orders = new Orders()
   readonly #short: ShortLeaseGuard = new ShortLeaseGuard({
     nowMs: monotonicMs,
@@ -48,8 +59,8 @@ export class LinuxMachine implements AddressMachine {
 
   constructor(place: InterfaceAddress) {
     this.#place = place
-    this.#at = `${place.address}/${place.prefix} dev ${place.interface}`
     this.#isV6 = isIPv6(place.address)
+    this.#prefix = this.#isV6 ? place.prefix : 32
     this.#announcer = new Announcer(place.address, place.interface)
     void canKnock().then((isAble) => {
       this.#canKnock = isAble
@@ -74,6 +85,7 @@ export class LinuxMachine implements AddressMachine {
 
   async close(): Promise<void> {
     await this.drop()
+    await this.#resetting
     this.release()
   }
 
@@ -86,7 +98,7 @@ export class LinuxMachine implements AddressMachine {
     const { address, interface: device } = this.#place
     const view = await this.#look()
     if ('reason' in view) return { kind: 'probe', ...view }
-    if (this.#found(view)?.lifetimeSeconds === undefined && this.#found(view)) {
+    if (!this.#found([view]).every(isLeased)) {
       const reason = `${device} has ${address} permanently: remove it from the network configuration of this machine`
       return { kind: 'probe', obstacle: 'failed', reason }
     }
@@ -122,7 +134,7 @@ export class LinuxMachine implements AddressMachine {
     // Without a preferred lifetime, this machine never uses the IPv6 address for its own outgoing connections.
     const preferred = this.#isV6 ? 'preferred_lft 0 nodad' : `preferred_lft ${seconds}`
     const { said } = await this.#ip.ask(
-      `address replace ${this.#at} valid_lft ${seconds} ${preferred} noprefixroute`,
+      `address replace ${this.#at(this.#prefix)} valid_lft ${seconds} ${preferred} noprefixroute`,
     )
     if (said !== '') return { kind: 'renew', ...obstacleOf(said) }
     const isNew = !this.#isHere
@@ -138,7 +150,13 @@ export class LinuxMachine implements AddressMachine {
     if (isNew) this.#announcer.start(monotonicMs())
     else this.#announcer.renewed(monotonicMs())
     const view = await this.#look()
-    return 'reason' in view ? { kind: 'renew', ...view } : this.#renewed
+    if ('reason' in view) return { kind: 'renew', ...view }
+    // An earlier helper may have left the address with another prefix. Its expiry could delete the machine's own address.
+    const left = this.#found([view]).filter((one) => isLeased(one) && one.prefix !== this.#prefix)
+    const refusal = this.#isV6 ? '' : await this.#delete(left)
+    if (refusal === '') return this.#renewed
+    this.#isHere = false
+    return { kind: 'renew', ...obstacleOf(refusal) }
   }
 
   get #renewed(): Outcome {
@@ -163,22 +181,57 @@ export class LinuxMachine implements AddressMachine {
     clearTimeout(this.#deadline)
     this.#short.stop()
     this.#announcer.stop()
-    if (!this.#isHere && (await this.#isGone())) return { kind: 'drop' }
-    this.#isHere = false
-    const { said } = await this.#ip.ask(`address del ${this.#at}`)
+    if (this.#isHere) {
+      this.#isHere = false
+      const { said } = await this.#ip.ask(`address del ${this.#at(this.#prefix)}`)
+      this.#resetting = this.#resetLocalConnections()
+      if (said === '') return { kind: 'drop' }
+    }
+    const leased = await this.#leased()
+    const said = typeof leased === 'string' ? leased : await this.#delete(leased)
     // The kernel may have removed it already. But if `ip` has failed, the next leader must not take the address yet.
     if (said === '' || (await this.#isGone())) return { kind: 'drop' }
     return { kind: 'drop', ...obstacleOf(said) }
   }
 
   /**
-   * Only if the system says so, of all interfaces: ours may have another name by now. An address without a lifetime is not
-   * ours.
+   * Deletes these entries of the virtual address, and returns the error or an empty text. Releases up to 0.6.0 set the
+   * address with the network's prefix, so the kernel is first told to keep the other addresses of that subnet.
    */
+  async #delete(entries: readonly ShownAddress[]): Promise<string> {
+    if (entries.length === 0) return ''
+    if (!this.#isV6 && entries.some(({ prefix, isSecondary }) => prefix < 32 && !isSecondary)) {
+      const setting = `/proc/sys/net/ipv4/conf/${this.#place.interface}/promote_secondaries`
+      const failure = await writeFile(setting, '1').catch(({ message }: Error) => message)
+      if (failure) return `cannot protect the machine's own address: ${failure}`
+    }
+    return (await this.#ip.ask(...entries.map(({ prefix }) => `address del ${this.#at(prefix)}`))).said
+  }
+
+  /**
+   * Ends the TCP connections from programs on this machine to the virtual address. Their source is that address too, so
+   * without it they can send nothing, and would hang until their time-out instead of finding the next leader.
+   */
+  async #resetLocalConnections(): Promise<void> {
+    // Starting a process takes milliseconds, and the next leader waits for the outcome of the drop.
+    await nextTurn()
+    const host = this.#isV6 ? `[${this.#place.address}]` : this.#place.address
+    await execute('ss', ['--kill', '--tcp', '--numeric', 'src', host, 'dst', host])
+  }
+
   async #isGone(): Promise<boolean> {
-    const { tables } = await this.#ip.ask(`address show to ${this.#place.address}`)
-    if (tables[0] === undefined) return false
-    return interfacesOf(tables[0]).every((view) => this.#found(view)?.lifetimeSeconds === undefined)
+    const leased = await this.#leased()
+    return typeof leased !== 'string' && leased.length === 0
+  }
+
+  /**
+   * Returns the entries of the virtual address that a helper has set, or the error of `ip`. It looks at all interfaces,
+   * because ours may have another name by now.
+   */
+  async #leased(): Promise<ShownAddress[] | string> {
+    const { tables, said } = await this.#ip.ask(`address show to ${this.#place.address}`)
+    if (tables[0] === undefined) return said || 'ip (iproute2) lists no addresses'
+    return this.#found(interfacesOf(tables[0])).filter(isLeased)
   }
 
   async #look(): Promise<InterfaceView | ReturnType<typeof obstacleOf>> {
@@ -189,9 +242,19 @@ export class LinuxMachine implements AddressMachine {
     return view.isUp ? view : { obstacle: 'interfaceDown', reason: `${device} has no link` }
   }
 
-  #found(view: InterfaceView): InterfaceView['addresses'][number] | undefined {
-    return view.addresses.find((one) => canonical(one.address) === canonical(this.#place.address))
+  #found(views: readonly InterfaceView[]): ShownAddress[] {
+    const wanted = canonical(this.#place.address)
+    return views.flatMap(({ addresses }) => addresses).filter(({ address }) => canonical(address) === wanted)
   }
+
+  #at(prefix: number): string {
+    return `${this.#place.address}/${prefix} dev ${this.#place.interface}`
+  }
+}
+
+/** Whether a helper may have set this address. DHCP and router advertisements give much longer lifetimes. */
+function isLeased({ lifetimeSeconds }: ShownAddress): boolean {
+  return lifetimeSeconds !== undefined && lifetimeSeconds * 1_000 <= limits.lifetimeMsMax
 }
 
 /**
