@@ -91,7 +91,7 @@ const begin = commandsUnder('members.md', 'Begin with one member')
 const grow = commandsUnder('members.md', 'Grow from one member to three')
 
 await t.test('both languages have the same commands', async (t) => {
-  t.strictSame([begin.length, grow.length], [2, 5])
+  t.strictSame([begin.length, grow.length], [2, 4])
   t.strictSame(commandsUnder('pt-BR/membros.md', 'Começar com um só membro'), begin)
   t.strictSame(commandsUnder('pt-BR/membros.md', 'Passar de um membro para três'), grow)
 })
@@ -109,7 +109,6 @@ await t.test('one member grows to three, and the numbers go on without it', only
 
   /** Runs a command from the manual, with its addresses and folders replaced by those of the test's machines. */
   async function type(line: string): Promise<void> {
-    if (line === 'root@n1:~# systemctl restart tranca') return restartFirst()
     const [, name, command] = /^root@n(\d):~# tranca (.*)$/.exec(line)!
     const machine = Number(name)
     const token = new RegExp(`^n${machine}, .*\\n +tranca join (\\S+)`, 'm').exec(printed)?.[1]
@@ -154,15 +153,15 @@ await t.test('one member grows to three, and the numbers go on without it', only
   }
   const codes = await findingCodes()
   t.ok(codes.includes('votes'), 'one machine may fail')
-  t.notOk(codes.includes('configuredAlone'), 'n1 knows the new members')
+  t.notOk(codes.includes('configuredAlone'), 'n1 knows the new members without a restart')
   t.notOk(codes.includes('recoveryFileOutdated'), 'the recovery file of the single member stays valid')
 
   await until('n1 leads', async () => (await machines.run(2, 'promote', 'n1')).code === 0)
   await machines.lose(1)
-  t.equal(await erp.invoice(), '000000008 same seat', 'the running ERP has learned the other addresses')
+  t.equal(await erp.invoice(), '000000007 same seat', 'the running ERP has learned the other addresses')
   await erp.stop()
 
   const restarted = startErp(t, machines, [1, 2, 3])
-  t.equal(await restarted.invoice(), '000000009 same seat', 'a new process needs only the three addresses')
+  t.equal(await restarted.invoice(), '000000008 same seat', 'a new process needs only the three addresses')
   await restarted.stop()
 })

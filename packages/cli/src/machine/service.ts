@@ -17,7 +17,7 @@ import { giveTo, idsOf, makeMachineFolder } from './files.ts'
 import { listenFailure } from './network.ts'
 import type { Machine } from './plan.ts'
 import { waitForVote } from './vote.ts'
-import { windowsLogOf } from './windows/control.ts'
+import { SERVICE_NAME, windowsLogOf } from './windows/control.ts'
 
 const BIN = fileURLToPath(new URL('../../../bin/tranca.js', import.meta.url))
 const DROP_INS = '/etc/systemd/system/tranca.service.d'
@@ -104,6 +104,21 @@ export async function startMember(context: Context, folder: string): Promise<voi
   await connectedTo(context, folder, config).withAdmin((admin) =>
     waitForVote(context, admin, { id: config.id, hasEnded, log }),
   )
+}
+
+/**
+ * Asks the member of this folder to read its configuration again. A member that does not run reads it at its start.
+ * `tranca doctor` names a member that this request has missed.
+ */
+export async function reloadMember(folder: string): Promise<void> {
+  if (hasSystemd(folder)) await succeeds(['systemctl', '--no-block', 'reload', 'tranca.service'])
+  else if (hasWindowsService(folder)) await succeeds(['sc', 'control', SERVICE_NAME, 'paramchange'])
+  else {
+    const start = ['node', 'start', '--config', join(folder, 'node.yml')]
+    // These are the command lines of `startMember` and of the container's supervisor.
+    const lines = [start, [...start, '--user', INSTALLED.user], [...start, '--wait-for-room']]
+    for (const pid of lines.flatMap((args) => processWith(args) ?? [])) process.kill(pid, 'SIGHUP')
+  }
 }
 
 /**

@@ -197,7 +197,7 @@ export const setupEn = {
   'say.startedInBackground':
     'No service was installed. The member runs as process {pid} until the machine\nstops, and logs to {log}.',
   'say.initStarted': "{name} runs, as the first member of cluster '{cluster}'.",
-  'say.hasHardlock': '{name} can use as a hardlock: {kinds}.',
+  'say.hasHardlock': '{name} can use as a hardlock, if the license key lists it: {kinds}.',
   'say.declaredWitness': '{name} is a witness: it votes, and leads only while no other member can.',
   'say.preferred': '{name} is the preferred leader.',
   'say.isWitness': '{name} has no TPM or dongle. If the license needs a hardlock, it is a witness.',
@@ -463,7 +463,7 @@ export const setupPtBr: Readonly<Record<keyof typeof setupEn, string>> = {
   'say.startedInBackground':
     'Nenhum serviço foi instalado. O membro roda como processo {pid} até a máquina\nparar, e o log fica em {log}.',
   'say.initStarted': "{name} está no ar, como primeiro membro do cluster '{cluster}'.",
-  'say.hasHardlock': '{name} pode usar como hardlock: {kinds}.',
+  'say.hasHardlock': '{name} pode usar como hardlock, se a chave de licença o listar: {kinds}.',
   'say.declaredWitness': '{name} é testemunha: vota, e só lidera enquanto nenhum outro membro pode.',
   'say.preferred': '{name} é o líder preferido.',
   'say.isWitness': '{name} não tem TPM nem dongle. Se a licença exigir hardlock, será testemunha.',

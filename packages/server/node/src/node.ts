@@ -196,8 +196,8 @@ export class Node {
 
   /**
    * Reads the configuration again and applies the settings that can change at run time: the sections `access` (such as
-   * tokens and rights) and `log`, and new certificate files. An invalid configuration changes nothing, and causes a
-   * warning until a reload succeeds.
+   * tokens and rights) and `log`, added members, and new certificate files. An invalid configuration changes nothing,
+   * and causes a warning until a reload succeeds.
    */
   reload(read: () => Config): void {
     const { logger } = this.#context

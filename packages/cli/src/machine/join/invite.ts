@@ -19,7 +19,7 @@ import { declaredOf, listenerOf, type Member, memberAt, movedTo, setMembers } fr
 import { noteInHistory } from '../history-note.ts'
 import { addLearner } from '../new-member.ts'
 import { parseUnwritten } from '../plan.ts'
-import { connectedTo, startTask } from '../service.ts'
+import { connectedTo, reloadMember, startTask } from '../service.ts'
 import { connectionText } from '../writer.ts'
 import { askEndpoint } from './client.ts'
 import { Invitations } from './invitations.ts'
@@ -132,6 +132,7 @@ async function membersWith(
       ),
     )
   }
+  if (members.length > known) await reloadMember(folder)
   const generations = listed.members.flatMap(({ generation, id, starts }) =>
     generation === undefined || starts === 0 ? [] : [[id, generation + 1] as const],
   )

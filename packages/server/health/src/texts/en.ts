@@ -29,7 +29,7 @@ export const en = {
     'One path from {from} to {to} does not work: {address} ({reason:said}). Check its cable and switch.',
   addresses: 'The configurations have the same members and addresses as the cluster.',
   configuredAlone:
-    "The configuration of {node} names only itself. If its disk is lost, it cannot ask the others for its data. Add {names} to 'members' in the file if they are missing, and then restart {node}. Their addresses are in: tranca member list",
+    "The configuration of {node} names only itself. If its disk is lost, it cannot ask the others for its data. Add {names} to 'members' in the file if they are missing, and then reload {node}. It needs no restart. Their addresses are in: tranca member list",
   configuredOther:
     'The configuration of {node} has {written} as {field} of {name}, and the cluster has {is}. Correct the file. For a new host, run there: tranca member move {name:arg} --to HOST',
   configuredStranger:

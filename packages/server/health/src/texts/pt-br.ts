@@ -28,7 +28,7 @@ export const ptBr: Readonly<Record<keyof typeof en, string>> = {
     'Um caminho de {from} a {to} não funciona: {address} ({reason:said}). Verifique o cabo e o switch.',
   addresses: 'As configurações têm os mesmos membros e endereços que o cluster.',
   configuredAlone:
-    "A configuração de {node} só cita ele mesmo. Se o disco dele se perder, ele não consegue pedir os dados aos outros. Acrescente {names} a 'members' no arquivo, se faltarem, e depois reinicie {node}. Os endereços estão em: tranca member list",
+    "A configuração de {node} só cita ele mesmo. Se o disco dele se perder, ele não consegue pedir os dados aos outros. Acrescente {names} a 'members' no arquivo, se faltarem, e depois recarregue a configuração de {node}. Ele não precisa reiniciar. Os endereços estão em: tranca member list",
   configuredOther:
     'A configuração de {node} tem {written} como {field} de {name}, e o cluster tem {is}. Corrija o arquivo. Para um novo host, execute lá: tranca member move {name:arg} --to HOST',
   configuredStranger:

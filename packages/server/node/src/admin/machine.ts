@@ -1,7 +1,7 @@
 import { userName } from '@tranca/storage'
 import type { Sentence } from '@tranca/tool/sentences'
 import { commonSettings, recoverySettings } from '../config/common-settings.ts'
-import { mistakeOf } from '../config/reload.ts'
+import { addedMembers, mistakeOf } from '../config/reload.ts'
 import type { Config } from '../config/schema.ts'
 import { probeHttp } from '../environment/http-probe.ts'
 import { descriptorFacts, diskFacts, foreignFiles, isSameDevice } from '../environment/machine-facts.ts'
@@ -20,6 +20,7 @@ export class Machine implements Part {
   readonly #security: Pick<Security, 'certificateEnds'>
   readonly #startedMs: number
   #access: Config['access']
+  #addedMembers: Config['members'] = []
   #mistake: string | undefined
 
   constructor(context: NodeContext, security: Pick<Security, 'certificateEnds'>) {
@@ -29,8 +30,9 @@ export class Machine implements Part {
     this.#access = context.config.access
   }
 
-  reloaded({ access }: Config): void {
-    this.#access = access
+  reloaded(config: Config): void {
+    this.#access = config.access
+    this.#addedMembers = addedMembers(this.#context.config, config)
     this.#mistake = undefined
   }
 
@@ -76,13 +78,14 @@ export class Machine implements Part {
     const ends = this.#security.certificateEnds?.() ?? {}
     const servers = environment.directoryServers?.()
     const current = { ...config, access: this.#access }
+    const members = [...config.members, ...this.#addedMembers]
     const written = replica() && ledger().history.recoveryFile
     return {
       wallMs: environment.clock.wallMs(),
       runtime: process.version,
       platform: process.platform,
       user: userName(),
-      configured: config.members.map(({ id, name, peer, client }) => ({ id, name, peer, client })),
+      configured: members.map(({ id, name, peer, client }) => ({ id, name, peer, client })),
       settings: commonSettings(current),
       ...(written && { recoveryFile: { ...written, current: recoverySettings(current) } }),
       ...(isBackupWithData && { isBackupWithData }),

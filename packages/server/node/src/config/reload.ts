@@ -4,8 +4,18 @@ import type { Config } from './schema.ts'
 /** The top-level configuration fields whose changes a running member applies on a reload, without a restart. */
 const live: ReadonlySet<string> = new Set(['access', 'foundedFile', 'log'])
 
+/**
+ * Returns the members that a new configuration adds, and for which this member needs no restart. A running member takes
+ * their addresses from the cluster. Only a second network path comes from the configuration alone.
+ */
+export function addedMembers(now: Config, next: Config): Config['members'] {
+  return next.members.filter(({ id, paths }) => paths.length === 1 && now.members.every((one) => one.id !== id))
+}
+
 /** Returns the top-level configuration fields that have changed and take effect only after a restart. */
-export function fieldsForRestart(now: Config, next: Config): string[] {
+export function fieldsForRestart(now: Config, read: Config): string[] {
+  const added = addedMembers(now, read)
+  const next = { ...read, members: read.members.filter((member) => !added.includes(member)) }
   const fields = new Set([...Object.keys(now), ...Object.keys(next)])
   const textOf = (config: Config, field: string) => JSON.stringify(config[field as keyof Config])
   return [...fields].filter((field) => !live.has(field) && textOf(now, field) !== textOf(next, field))
