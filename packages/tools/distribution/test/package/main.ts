@@ -226,6 +226,13 @@ async function useHostNames(machines: Machines, deb: string): Promise<void> {
     timeout 20 sh -c 'until tranca doctor | grep "n2 has the virtual address"; do sleep 0.2; done'
     tranca lock run named --addresses 10.0.0.10:5555 --ca /etc/tranca/ca.crt --cert /etc/tranca/admin.crt --key /etc/tranca/admin.key -- true`,
   )
+  // n1 still serves its tokens, and n2 has no majority without n1.
+  await machines.succeed(
+    'n1',
+    `set -ex; systemctl is-active tranca-invite; apt-get remove -y tranca >removal.log 2>&1
+    grep 'WARNING: the removal stops this member' removal.log
+    if ls -l /proc/*/exe 2>/dev/null | grep /usr/lib/tranca/; then exit 1; fi`,
+  )
 }
 
 await runTool({
