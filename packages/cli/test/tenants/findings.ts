@@ -46,6 +46,7 @@ const byReason = {
     configuredPart addressNotAnnounced addressTrouble http directory directoryUnreachable directoryCertificate
     directoryCertificateName directoryCaFile directoryPasswordFile directoryBindRefused directoryBaseMissing
     directoryNoPeople directoryGroupMissing directoryFailed directoryNoLocalAdmin httpSilent
+    tpmsNotListed tpmsNotListedTomorrow
     noHardlockTomorrow hardlockOld cannotLead alarms historySent historyUndelivered historyUnreachable
     historyDropped historyRestored alarmFailed watcherFailed alarmSettings alarmJobIdle alarmsNone served
     servedHttp serviceAnswers servedItself serviceUnconfirmed alarmsDiffer serviceUnknown serviceInterrupted

@@ -56,7 +56,7 @@ const families: readonly Family[] = [
     applies: (all) => all.some(({ code }) => code === 'votesNone'),
   },
   {
-    heads: ['hardlockAway', 'noHardlock'],
+    heads: ['hardlockAway', 'tpmsNotListed', 'noHardlock'],
     details: ['cannotLead', 'complaint'],
     belongs: ({ code, problem }) =>
       code !== 'complaint' || ['noHardlock', 'noHardlockOver'].includes(problem?.code ?? ''),

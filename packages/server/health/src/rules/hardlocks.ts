@@ -35,9 +35,22 @@ export function checkHardlocks(facts: Facts): Finding[] {
     .filter(({ id }) => (hardlockOf(statusOf(id))?.devices.length ?? 0) > 0)
     .map(({ name }) => warn('cannotLead', { name }))
   if (names.length === 0) {
-    if (best.hardlock === undefined) return [bad('noHardlockTomorrow'), ...unproved]
-    const away = best.members.find((one) => !there.includes(one) && hardlock.enrolled?.includes(one.id))
-    return [outage('noHardlock'), ...(away ? [outage('hardlockAway', { name: away.name })] : []), ...unproved]
+    const unlisted = there
+      .filter(({ id }) => hardlockOf(statusOf(id))?.devices.some(({ trouble }) => trouble === 'NO_CLONE'))
+      .map(({ name }) => name)
+    const newTpms = unlisted.length > 0 ? { names: unlisted.join(', ') } : undefined
+    if (best.hardlock === undefined)
+      return [newTpms ? bad('tpmsNotListedTomorrow', newTpms) : bad('noHardlockTomorrow'), ...unproved]
+    // A learner may be a new machine that has yet to join, without the hardlock of the machine that it replaces.
+    const away = best.members.find(
+      (one) => !there.includes(one) && one.role === 'voter' && hardlock.enrolled?.includes(one.id),
+    )
+    return [
+      outage('noHardlock'),
+      ...(away ? [outage('hardlockAway', { name: away.name })] : []),
+      ...(newTpms ? [outage('tpmsNotListed', newTpms)] : []),
+      ...unproved,
+    ]
   }
   if (only !== undefined && best.members.length > 1) return [warn('oneHardlock', { name: only }), ...unproved]
   return [ok('hardlocks', { names: names.join(', ') }), ...unproved]

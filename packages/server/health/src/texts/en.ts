@@ -200,6 +200,10 @@ export const en = {
     'The HTTP port of {name}, {address}, does not answer ({reason:said}). Programs that use HTTP get nothing there. Look for "gateway" in its log.',
   noHardlockTomorrow:
     'No member has a hardlock that works. When the emergency key ends at midnight, nobody may lead. Run: tranca hardlock status',
+  tpmsNotListed:
+    'No member has a hardlock, because the license key does not list the TPM of {names}. First get an emergency key, which brings the licenses back for today: run tranca key emergency --reason TEXT, or install one from the vendor. When all machines have joined, ask the vendor for a new key with this request: tranca hardlock tpm request --all --out FILE',
+  tpmsNotListedTomorrow:
+    'When the emergency key ends at midnight, the licenses stop, because the license key does not list the TPM of {names}. When all machines have joined, run tranca hardlock tpm request --all --out FILE, send the file to the vendor, and install the answer: tranca key install',
   hardlockOld:
     'A few power cuts can lock the TPM of {name}, because its clone is of the older kind. Run tranca hardlock tpm request --all --out FILE, send the file to the vendor, and install the answer: tranca key install',
   hardlockAway:

@@ -199,6 +199,10 @@ export const ptBr: Readonly<Record<keyof typeof en, string>> = {
     'A porta HTTP de {name}, {address}, não responde ({reason:said}). Os programas que usam HTTP não são atendidos ali. Procure "gateway" no log dele.',
   noHardlockTomorrow:
     'Nenhum membro tem um hardlock que funcione. Quando a chave de emergência acabar, à meia-noite, ninguém poderá liderar. Execute: tranca hardlock status',
+  tpmsNotListed:
+    'Nenhum membro tem hardlock, porque a chave de licença não lista o TPM de {names}. Primeiro obtenha uma chave de emergência, que traz as licenças de volta por hoje: execute tranca key emergency --reason TEXTO, ou instale uma do fornecedor. Quando todas as máquinas tiverem entrado, peça uma chave nova ao fornecedor com este pedido: tranca hardlock tpm request --all --out ARQUIVO',
+  tpmsNotListedTomorrow:
+    'Quando a chave de emergência acabar, à meia-noite, as licenças param, porque a chave de licença não lista o TPM de {names}. Quando todas as máquinas tiverem entrado, execute tranca hardlock tpm request --all --out ARQUIVO, envie o arquivo ao fornecedor e instale a resposta: tranca key install',
   hardlockOld:
     'Algumas quedas de energia podem bloquear o TPM de {name}, porque o clone dele é do tipo antigo. Execute tranca hardlock tpm request --all --out ARQUIVO, envie o arquivo ao fornecedor e instale a resposta: tranca key install',
   hardlockAway:

@@ -245,6 +245,8 @@ export const topics: readonly Topic[] = [
       noHardlock: 'bad',
       hardlockAway: 'bad',
       noHardlockTomorrow: 'bad',
+      tpmsNotListed: 'bad',
+      tpmsNotListedTomorrow: 'bad',
       oneHardlock: 'warn',
       cannotLead: 'warn',
       hardlockOld: 'warn',

@@ -37,7 +37,7 @@ export async function loseAll(site: Site, administrator: Administrator): Promise
 }
 
 async function finishRestore(site: Site, administrator: Administrator): Promise<void> {
-  await site.expectOutage('noHardlock')
+  await site.expectOutage('tpmsNotListed')
   await administrator.follow('recovery.md', 'Hardlocks after a restore')
   await site.expectOutage('sequencesHeld')
   await administrator.correctNumbers()
