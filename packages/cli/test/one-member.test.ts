@@ -150,6 +150,7 @@ await t.test('one member grows to three, and the numbers go on without it', only
   for (const [at, line] of grow.entries()) {
     await type(line)
     t.equal(await erp.invoice(), `00000000${3 + at} same seat`)
+    if (at === 0) t.match((await machines.run(1, 'doctor')).stdout, 'Run its tranca join line on n2.')
   }
   const codes = await findingCodes()
   t.ok(codes.includes('votes'), 'one machine may fail')

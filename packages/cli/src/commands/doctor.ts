@@ -7,6 +7,7 @@ import {
   diagnose,
   type Facts,
   type Finding,
+  settledReports,
 } from '@tranca/health'
 import type { Command } from 'commander'
 import { type Kit, leaf } from '../command-kit.ts'
@@ -54,7 +55,7 @@ export function addDoctor(kit: Kit, program: Command): void {
 /** All that is known of the cluster. */
 export async function examine(context: Context, collect = collectFacts): Promise<Facts> {
   return context.withAdmin(async (admin) => {
-    const reports = await admin.statusOfAll()
+    const reports = await settledReports(admin)
     sayIfLimited(context, reports)
     const facts = await collect(admin, reports, context.io.now())
     if (facts !== undefined) return facts

@@ -1,4 +1,5 @@
-import type { Facts } from './facts.ts'
+import type { Admin, NodeReport } from '@tranca/client'
+import { type Facts, factsOf } from './facts.ts'
 
 type Seen = Pick<Facts, 'best' | 'isLed' | 'patients' | 'silent'>
 
@@ -28,4 +29,14 @@ export function isLeaderSlow(facts: Seen): boolean {
     facts.patients.every(({ status }) => status.leader?.node === leader) &&
     slowMembers(facts).includes(leader)
   )
+}
+
+/**
+ * Asks all members for their status, and once more if one seems slow. The other members answered before the request to
+ * that one timed out. If it had just lost its power, they have noticed that only since then.
+ */
+export async function settledReports(admin: Pick<Admin, 'statusOfAll'>): Promise<NodeReport[]> {
+  const reports = await admin.statusOfAll()
+  const facts = factsOf(reports)
+  return facts !== undefined && slowMembers(facts).length > 0 ? admin.statusOfAll() : reports
 }

@@ -1,7 +1,10 @@
 import type { NodeHealth } from '@tranca/client/internal'
 import { reports } from '@tranca/node/texts'
 import { dataOf, type Sentence } from '@tranca/tool/sentences'
+import { DeadlineError, type NodeReport } from '@tranca/client'
 import t from 'tap'
+import { factsOf } from '../src/facts.ts'
+import { settledReports } from '../src/slow.ts'
 import { diagnose, isServing } from '../src/diagnose.ts'
 import type { Facts } from '../src/facts.ts'
 import type { Finding } from '../src/finding.ts'
@@ -802,6 +805,24 @@ t.test('the outcome is judged by the members that do not lead', async (t) => {
     [1, 2, 3].map((id) => isServing(alone(closed, id))),
     [false, false, false],
   )
+})
+
+t.test('a member that has just lost its power does not pass for a slow one', async (t) => {
+  const error = new DeadlineError('status', 2_000)
+  const reportsOf = (alive: boolean): NodeReport[] => [
+    ...cluster({ away: [3], members: { 3: { alive } } }).patients.map(
+      ({ status }) => ({ address: `n${status.node}:5555`, ok: true, status }) as const,
+    ),
+    { address: 'n3:5555', ok: false, error },
+  ]
+  const seen = async (...heard: boolean[]) => {
+    const reports = await settledReports({ statusOfAll: async () => reportsOf(heard.shift()!) })
+    t.strictSame(heard, [], 'the members are asked again only if one seems slow')
+    return troubles({ ...cluster(), ...factsOf(reports) }).filter((one) => one.includes('memberS'))
+  }
+  t.strictSame(await seen(true, false), ['bad memberSilent'])
+  t.strictSame(await seen(true, true), ['warn memberSlow'])
+  t.strictSame(await seen(false), ['bad memberSilent'])
 })
 
 t.test('a member that is late is slow, and nothing is ok for all members without it', async (t) => {

@@ -163,7 +163,7 @@ export const en = {
   machineRetired:
     'This machine is retired: another one has replaced it as {name}, at {peer}. It sends no alarms and no heartbeat. Switch it off, and erase its disk: it still has the keys of the cluster.',
   memberNotJoined:
-    '{name} does not answer at {client} ({reason:said}), and has no data yet. If its machine has joined, look at its log. If not, run: tranca member invite {name:arg}',
+    '{name} is invited, but has no data yet, and does not answer at {client} ({reason:said}). Run its tranca join line on {name}. If that has been done, look at the log of {name}. Only if the line is lost or older than an hour, replace it: tranca member invite {name:arg}',
   lagging:
     '{name} is behind. It still receives data from the others. If that takes long, check its disk and network.',
   configuredPart:
@@ -452,7 +452,7 @@ export const en = {
   sessionsExpired:
     '{count:number} of {of:number} sessions expired together {ageMs:duration} ago: {clients}. Their programs ended without closing them, or lost the network.',
   memberSlow:
-    '{name} answers slowly at {client}. The other members are connected to it: check the load of its machine, and the firewall on the way there.',
+    '{name} has not answered in time at {client}, and it is not known yet whether it is slow or has just failed. Look again in a few seconds. If this stays, the other members still hear from it: check the load of its machine, and the firewall on the way there.',
   memberDiskFull: '{name} has stopped because its disk is full. Make room there: it starts again by itself.',
   membersUnknown:
     'Disks, settings and certificates of {names} are unknown. So there is no ok for what concerns all members.',

@@ -163,7 +163,7 @@ export const ptBr: Readonly<Record<keyof typeof en, string>> = {
   machineRetired:
     'Esta máquina está aposentada: outra a substituiu como {name}, em {peer}. Ela não envia alarmes nem heartbeat. Desligue-a e apague o disco dela: ele ainda tem as chaves do cluster.',
   memberNotJoined:
-    '{name} não responde em {client} ({reason:said}) e ainda não tem dados. Se a máquina dele já entrou no cluster, veja o log dele. Se não, execute: tranca member invite {name:arg}',
+    '{name} foi convidado, mas ainda não tem dados e não responde em {client} ({reason:said}). Execute em {name} a linha tranca join dele. Se isso já foi feito, veja o log de {name}. Só se a linha se perdeu ou tem mais de uma hora, substitua-a: tranca member invite {name:arg}',
   lagging: '{name} está atrasado. Ele ainda recebe dados dos outros. Se demorar, veja o disco e a rede.',
   configuredPart:
     'A configuração de {name} não cita {names}. Nada a fazer: o membro recebe a lista do cluster.',
@@ -453,7 +453,7 @@ export const ptBr: Readonly<Record<keyof typeof en, string>> = {
   sessionsExpired:
     '{count:number} de {of:number} sessões expiraram juntas há {ageMs:duration}: {clients}. Os programas terminaram sem fechá-las ou perderam a rede.',
   memberSlow:
-    '{name} responde devagar em {client}. Os outros membros estão conectados a ele: verifique a carga da máquina e o firewall no caminho.',
+    '{name} não respondeu a tempo em {client}, e ainda não se sabe se ele está lento ou acabou de falhar. Verifique de novo em alguns segundos. Se isso continuar, os outros membros ainda têm contato com ele: verifique a carga da máquina e o firewall no caminho.',
   memberDiskFull:
     '{name} parou porque o disco está cheio. Libere espaço nessa máquina: ele volta a iniciar sozinho.',
   membersUnknown:
