@@ -1,4 +1,4 @@
-import { existsSync } from 'node:fs'
+import { existsSync, statSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { CliError, complaint } from './errors.ts'
 import { INSTALLED } from './installed.ts'
@@ -13,6 +13,7 @@ import { say } from './texts/complaints.ts'
 export function nodeDirectory(given: string): string {
   const directory = resolve(given)
   if (!existsSync(directory)) throw complaint('noDirectory', { directory })
+  if (statSync(directory).isFile()) throw complaint('fileForNodeDirectory', { file: directory })
   const found = withoutParent(directory)
   // Whoever reads that all of it is damaged would repair a node that is well.
   if (['superblock', 'log'].some((name) => existsSync(join(found, name)))) return found

@@ -187,6 +187,7 @@ await t.test('a wrong command line is refused with code 2 and says why on stderr
     [['sequence', 'declare', 'x', '1'], /--reason/],
     [['node', 'start'], /--config/],
     [['verify', '/does/not/exist'], /no such directory/],
+    [['verify', import.meta.filename], /tranca backup show \S+program\.test/],
     [['audit', '/does/not/exist'], /no such directory/],
     [['completion', 'tcsh'], /bash, zsh or fish/],
     [['dev', '--members', 'many'], /--members/],

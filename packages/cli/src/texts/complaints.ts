@@ -33,6 +33,8 @@ const en = {
   onlyRootSwitches: '--user {name}: only root can become another user',
   notFuture: "{flag}: '{text}', expected a time to come, such as 02:30 or 2026-11-22T02:30",
   notMoment: "{flag}: '{text}', expected a day (2026-11-22), an instant (2026-11-22T08:00) or 24h, 7d",
+  fileForNodeDirectory:
+    '{file} is a file, and this command takes the directory of a node. To check a backup, run: tranca backup show {file:arg}',
   notNodeDirectory: '{directory}: expected the directory of a node, such as {example}',
   directoryInUse: '{directory}: a node uses this directory; expected one of a stopped node',
   notDnsName:
@@ -180,6 +182,8 @@ const ptBr = {
   onlyRootSwitches: '--user {name}: só root pode assumir outro usuário',
   notFuture: "{flag}: '{text}', esperava-se um momento futuro, como 02:30 ou 2026-11-22T02:30",
   notMoment: "{flag}: '{text}', esperava-se um dia (2026-11-22), um instante (2026-11-22T08:00) ou 24h, 7d",
+  fileForNodeDirectory:
+    '{file} é um arquivo, e este comando recebe o diretório de um nó. Para conferir um backup, execute: tranca backup show {file:arg}',
   notNodeDirectory: '{directory}: esperava-se o diretório de um nó, como {example}',
   directoryInUse: '{directory}: um nó está usando este diretório; esperava-se o de um nó parado',
   notDnsName:
