@@ -10,7 +10,7 @@ import { GatewayThread } from '../gateway/gateway-thread.ts'
 import { INSTALLED, installedConfigFile } from '../installed.ts'
 import { keepingOwner } from '../machine/keep-owner.ts'
 import { becomeUser, nodeProcess } from '../node-process.ts'
-import { tellReady } from '../service-manager.ts'
+import { tellReady, tellWaiting } from '../service-manager.ts'
 
 /**
  * Lets `tranca dev`, the parent process, shift this member's date for a test. Each message from the parent is sent back
@@ -89,6 +89,8 @@ export function addNode(kit: Kit, program: Command): void {
         }
         const running = await openNode(config, {
           patience: patience.signal,
+          onListenDelayed: (address, code) =>
+            tellWaiting(context.io.env, context.texts.get('say.waitsForAddress', { address, code })),
           environment,
         })
         tellReady(context.io.env)
@@ -109,7 +111,9 @@ export function addNode(kit: Kit, program: Command): void {
       } catch (error) {
         if (options.waitForRoom && failureCode(error) === 'DISK_FULL') {
           const heedReload = context.io.onSignal(['SIGHUP'], () => {})
-          await waitForRoom(loadConfig(options.config), patience.signal).finally(heedReload)
+          const config = loadConfig(options.config)
+          tellWaiting(context.io.env, context.texts.get('say.waitsForRoom', { data: config.data }))
+          await waitForRoom(config, patience.signal).finally(heedReload)
           if (stopper.count > 0) return
           context.out.warn('say.roomAgain')
           // The service manager starts a new process: this one may have given up its right to take the address.

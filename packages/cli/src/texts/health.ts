@@ -26,6 +26,8 @@ export const healthEn = {
   'word.severity.info': 'note',
   'option.waitForRoom':
     'with a full disk, wait for room, then end with 1 so that the service manager restarts it',
+  'say.waitsForAddress': 'The member waits until it can listen at {address} ({code}).',
+  'say.waitsForRoom': 'The disk of {data} is full. Free at least 200 MB, and the member starts by itself.',
   'say.roomAgain': 'The disk has room again. The member ends, to be started again.',
   'say.finding': '{text}',
   'say.alarmSent': 'The test alarm was sent (targets: {count}). Look whether it has arrived.',
@@ -76,6 +78,8 @@ export const healthPtBr: Readonly<Record<keyof typeof healthEn, string>> = {
   'word.severity.info': 'nota',
   'option.waitForRoom':
     'com o disco cheio, espera haver espaço e termina com 1, para que o gerenciador de serviços o reinicie',
+  'say.waitsForAddress': 'O membro espera até poder atender em {address} ({code}).',
+  'say.waitsForRoom': 'O disco de {data} está cheio. Libere pelo menos 200 MB, e o membro inicia sozinho.',
   'say.roomAgain': 'O disco voltou a ter espaço. O membro termina para ser iniciado de novo.',
   'say.finding': '{text}',
   'say.alarmSent': 'O alarme de teste foi enviado (destinos: {count}). Veja se chegou.',

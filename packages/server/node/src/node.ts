@@ -13,7 +13,7 @@ import { ticksBeforeStanding } from './duties/failover.ts'
 import { Ticker } from './duties/ticker.ts'
 import { type Cancel, systemClock } from './environment/clock.ts'
 import { type Environment, randomHex } from './environment/environment.ts'
-import { listenPatiently } from './environment/listen-patiently.ts'
+import { listenPatiently, type OnListenDelayed } from './environment/listen-patiently.ts'
 import type { LogDestination } from './environment/log-destination.ts'
 import { NodeError } from './errors.ts'
 import type { BorrowKey } from './licenses/borrow-key.ts'
@@ -156,11 +156,11 @@ export class Node {
    *
    * @param patience if given, an address that is not available yet is retried until this signal aborts
    */
-  async start(patience?: AbortSignal): Promise<void> {
+  async start(patience?: AbortSignal, onDelayed?: OnListenDelayed): Promise<void> {
     const { config, environment, logger, storage } = this.#context
     const { clock } = environment
     const patiently: ListenWithRetry = (address, open) =>
-      listenPatiently({ address, open, patience, clock, logger })
+      listenPatiently({ address, open, patience, onDelayed, clock, logger })
     try {
       for (const part of this.#parts.with('listen')) await part.listen(patiently)
     } catch (cause) {

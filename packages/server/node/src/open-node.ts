@@ -1,4 +1,5 @@
 import { type Logger, pino } from 'pino'
+import type { OnListenDelayed } from './environment/listen-patiently.ts'
 import type { Config } from './config/schema.ts'
 import { ownCollector } from './environment/collector.ts'
 import { convertEntry } from './environment/convert-entry.ts'
@@ -27,6 +28,7 @@ export interface NodeOptions {
    * By default, such an address makes the start fail.
    */
   readonly patience?: AbortSignal
+  readonly onListenDelayed?: OnListenDelayed
 }
 
 /**
@@ -96,7 +98,7 @@ export async function openNode(config: Config, options: NodeOptions = {}): Promi
     throw error
   }
   try {
-    await node.start(options.patience)
+    await node.start(options.patience, options.onListenDelayed)
   } catch (error) {
     await node.close()
     throw error
