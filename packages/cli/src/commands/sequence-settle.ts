@@ -109,7 +109,7 @@ async function settleAll(context: Context, options: ReconcileFlags, args: readon
     } else if (plan.steps.length > 0) {
       dialog.command('settle.notApplied', [...again([]), '--yes'])
     }
-    dialog.showRest(outcome, facts, (asked) => [...again(asked), ...(yes ? ['--yes'] : [])])
+    dialog.showRest(outcome, facts, answers, (asked) => [...again(asked), ...(yes ? ['--yes'] : [])])
     outcomes.push(outcome)
   }
   const isAllSettled = outcomes.every(isSettled)

@@ -124,8 +124,16 @@ export class SettleDialog {
     this.#lines(lines)
   }
 
-  /** @param again gives the words that repeat this call, without its answers to these questions */
-  showRest(plan: SettlementPlan, facts: SettlementFacts, again: (ids: readonly string[]) => string[]): void {
+  /**
+   * @param given the answers with which the plan was made
+   * @param again gives the words that repeat this call, without its answers to these questions
+   */
+  showRest(
+    plan: SettlementPlan,
+    facts: SettlementFacts,
+    given: Answers,
+    again: (ids: readonly string[]) => string[],
+  ): void {
     const { namespace, needs, refusals, open } = plan
     if (refusals.length > 0) this.section('settle.refused', refusals)
     else {
@@ -138,7 +146,8 @@ export class SettleDialog {
         this.say('settle.gone', { answer: shellWord(`${id}=NUMBERS`) })
       return
     }
-    const all = questionsOf(plan, facts)
+    const now = questionsOf(plan, facts)
+    const all = this.canAsk ? now : [...now, ...followUps(now, facts, given)]
     // The answer to a sign against the list decides which questions follow.
     const questions = all.slice(0, refusals.some(({ code }) => code !== 'unproven') ? 1 : this.#limit)
     for (const question of questions) {
@@ -159,7 +168,13 @@ export class SettleDialog {
       'settle.noEvidence',
       unknown.filter((one) => !questions.includes(one)).flatMap(({ about }) => about),
     )
-    if (lasts.length > 0 && (unknown.length > 0 || questions.some(({ code }) => code === 'latest'))) {
+    const asksLatest = questions.some(({ code }) => code === 'latest')
+    // The printed command can settle everything, so a script is shown the other ways only after a no.
+    if (!this.canAsk && asksLatest && unknown.length === 0 && facts.documents === undefined) {
+      this.say('settle.ifUnsure')
+      return
+    }
+    if (lasts.length > 0 && (unknown.length > 0 || asksLatest)) {
       this.#write('\n')
       this.say('settle.later', { answer: shellWord(`${(unknown[0] ?? lasts[0]!).id}=NUMBER`) })
       const flag = printable(`-n ${shellWord(namespace)}`)
@@ -221,4 +236,22 @@ function questionsOf(
       code !== 'last' ||
       (held.has(JSON.stringify([name, scope])) && (about[0]!.code === 'noEvidence' ? isNamed : isAnswered)),
   )
+}
+
+/**
+ * Returns the questions that follow if `open` and each later question get a yes. A script can then give all its answers
+ * in one run. An answer has no effect while the plan does not ask its question.
+ */
+function followUps(open: readonly Question[], facts: SettlementFacts, given: Answers): Question[] {
+  const known = new Map(open.map((one) => [one.id, one]))
+  const answers = { ...given }
+  for (;;) {
+    const assumed = [...known.values()].filter(
+      ({ id, takes, isOptional }) => takes === 'yesNo' && !isOptional && answers[id] !== 'yes',
+    )
+    if (assumed.length === 0) return [...known.values()].slice(open.length)
+    for (const { id } of assumed) answers[id] = 'yes'
+    for (const one of questionsOf(planSettlement(facts, answers), facts))
+      if (!one.isOptional) known.getOrInsert(one.id, one)
+  }
 }

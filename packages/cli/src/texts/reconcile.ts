@@ -75,6 +75,8 @@ export const reconcileEn = {
   'settle.gone':
     'If you have looked numbers up in the ERP and no document has them, name them as 7 or 7,9..12 with --answer {answer}.',
   'settle.noEvidence': 'These counters need their documents, or their last number from you:',
+  'settle.ifUnsure':
+    'If you are not sure of the last numbers, answer latest=no. The command then shows how to give the documents, or other numbers.',
   'settle.interrupted': 'Interrupted. It is safe to repeat the command: it does what is left.',
   'settle.later':
     'Give the last number of a counter with --answer {answer}. For many counters, export one file, correct its numbers, and load it:',
@@ -259,6 +261,8 @@ export const reconcilePtBr: Readonly<Record<keyof typeof reconcileEn, string>> =
   'settle.gone':
     'Se você procurou números no ERP e nenhum documento os tem, informe-os como 7 ou 7,9..12 com --answer {answer}.',
   'settle.noEvidence': 'Estes contadores precisam dos documentos, ou de que você informe o último número:',
+  'settle.ifUnsure':
+    'Se você não tem certeza dos últimos números, responda latest=no. O comando mostra então como informar os documentos, ou outros números.',
   'settle.interrupted': 'Interrompido. É seguro repetir o comando: ele faz o que falta.',
   'settle.later':
     'Informe o último número de um contador com --answer {answer}. Para muitos contadores, exporte um arquivo, corrija os números e carregue-o:',
