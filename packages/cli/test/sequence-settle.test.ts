@@ -145,7 +145,8 @@ await t.test('neither --yes nor a nightly repair vouches for a list', needsPosix
   ]
   t.match(await startProcess('sh', ['-c', 'cat "$0" | "$@"', ...args], cluster.surroundings).ended, {
     code: exitCodes.usage,
-    stdout: /may be old.*nf\/0101: the largest known number is 0005.*--answer latest=ANSWER.*--answer nothingNew=ANSWER/s,
+    stdout:
+      /may be old.*nf\/0101: the largest known number is 0005.*--answer latest=ANSWER.*--answer nothingNew=ANSWER/s,
   })
   const piped = (feed: string, ...more: string[]) =>
     startProcess('sh', ['-c', `${feed} | "$@"`, ...args, ...more], cluster.surroundings).ended

@@ -180,14 +180,17 @@ t.test('some refused users are not everybody', async (t) => {
   t.strictSame(verdictOf(expired).licenses.reasons, [{ code: 'expired' }])
 })
 
-t.test('on machines with new TPMs, the way to the emergency key comes first, and then the new key', async (t) => {
-  const hardlock = { devices: [{ serial: '', trouble: 'NO_CLONE' }], members: [], enrolled: [2] }
-  const restored = { away: [2], members: { 2: { role: 'learner', match: 0 } } }
-  const first = (status: object) => byCause(diagnose(cluster({ ...restored, status: { 1: status } })))[0]
-  t.match(first({ service, hardlock }), { finding: { code: /^tpmsNotListed$/, values: { names: 'n1' } } })
-  const later = diagnose(cluster({ status: { 1: { hardlockAfterEmergency: hardlock } } }))
-  t.equal(byCause(later)[0]?.finding.code, 'tpmsNotListedTomorrow')
-})
+t.test(
+  'on machines with new TPMs, the way to the emergency key comes first, and then the new key',
+  async (t) => {
+    const hardlock = { devices: [{ serial: '', trouble: 'NO_CLONE' }], members: [], enrolled: [2] }
+    const restored = { away: [2], members: { 2: { role: 'learner', match: 0 } } }
+    const first = (status: object) => byCause(diagnose(cluster({ ...restored, status: { 1: status } })))[0]
+    t.match(first({ service, hardlock }), { finding: { code: /^tpmsNotListed$/, values: { names: 'n1' } } })
+    const later = diagnose(cluster({ status: { 1: { hardlockAfterEmergency: hardlock } } }))
+    t.equal(byCause(later)[0]?.finding.code, 'tpmsNotListedTomorrow')
+  },
+)
 
 t.test('without a hardlock, the member that has one comes first', async (t) => {
   const hardlock = { devices: [], members: [], enrolled: [2] }

@@ -25,7 +25,9 @@ t.test('an address that is not there yet is waited for, and that is reported', a
   const clock = new VirtualClock()
   const patience = new AbortController().signal
   const open = failing('EADDRNOTAVAIL', 3)
-  const listening = listenPatiently({ address: '10.0.0.1:5555', open, patience, clock, logger })
+  const told: string[][] = []
+  const onDelayed = (...what: string[]) => told.push(what)
+  const listening = listenPatiently({ address: '10.0.0.1:5555', open, patience, onDelayed, clock, logger })
   let port: number | undefined
   void listening.then((bound) => {
     port = bound
@@ -35,6 +37,7 @@ t.test('an address that is not there yet is waited for, and that is reported', a
     clock.advance(1_000)
   }
   t.equal(port, 4)
+  t.strictSame(told, [['10.0.0.1:5555', 'EADDRNOTAVAIL']])
   t.match(lines, Array(3).fill({ address: '10.0.0.1:5555', code: 'EADDRNOTAVAIL' }))
 })
 

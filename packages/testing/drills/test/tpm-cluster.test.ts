@@ -145,18 +145,24 @@ await t.test('one request for all TPMs, and one key back', { skip: lackOfTpm() ?
     },
   )
 
-  await t.test('with only new TPMs, doctor leads to the emergency key, and then to the new key', async (t) => {
-    const lost = (await serials()).flatMap((serial) => ['--strike', serial])
-    await Promise.all(Object.values(tpms).map((tpm) => tpm.replace()))
-    await until(['doctor'], /^(?!BAD)(.*\n(?!BAD))*.*\nBAD +No member has a hardlock, .* n1, n2, n3\. First get an emergency key/)
-    await vendor('emergency', '--installation', 'acme', '--out', file('emergency.json'))
-    await tranca('key', 'install', file('emergency.json'), '--yes')
-    await until(['license', 'explain', '4000', '--user', 'ana'], /would be granted now/)
-    await until(['doctor'], /^BAD +When the emergency key ends .* tranca hardlock tpm request --all/m)
-    const options = ['--installation', 'acme', ...lost, ...signed, file('new.term.txt')]
-    t.equal((await roundTrip('new', ...options)).match(/Hardlock added: tpm-/g)?.length, 3)
-    await until(['status'], /After midnight, these may lead: n1, n2, n3\./)
-  })
+  await t.test(
+    'with only new TPMs, doctor leads to the emergency key, and then to the new key',
+    async (t) => {
+      const lost = ['--strike', (await serials()).join()]
+      await Promise.all(Object.values(tpms).map((tpm) => tpm.replace()))
+      await until(
+        ['doctor'],
+        /^(?!BAD)(.*\n(?!BAD))*.*\nBAD +No member has a hardlock, .* n1, n2, n3\. First get an emergency key/,
+      )
+      await vendor('emergency', '--installation', 'acme', '--out', file('emergency.json'))
+      await tranca('key', 'install', file('emergency.json'), '--yes')
+      await until(['license', 'explain', '4000', '--user', 'ana'], /would be granted now/)
+      await until(['doctor'], /^BAD +When the emergency key ends .* tranca hardlock tpm request --all/m)
+      const options = ['--installation', 'acme', ...lost, ...signed, file('new.term.txt')]
+      t.equal((await roundTrip('new', ...options)).match(/Hardlock added: tpm-/g)?.length, 3)
+      await until(['status'], /After midnight, these may lead: n1, n2, n3\./)
+    },
+  )
 
   await t.test('a TPM is replaced on the day of an emergency key', async (t) => {
     const [, lost] = await serials()

@@ -9,7 +9,9 @@ const live: ReadonlySet<string> = new Set(['access', 'foundedFile', 'log'])
  * their addresses from the cluster. Only a second network path comes from the configuration alone.
  */
 export function addedMembers(now: Config, next: Config): Config['members'] {
-  return next.members.filter(({ id, paths }) => paths.length === 1 && now.members.every((one) => one.id !== id))
+  return next.members.filter(
+    ({ id, paths }) => paths.length === 1 && now.members.every((one) => one.id !== id),
+  )
 }
 
 /** Returns the top-level configuration fields that have changed and take effect only after a restart. */

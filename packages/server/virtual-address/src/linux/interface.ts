@@ -36,11 +36,13 @@ interface IpInterface {
 export function interfacesOf(table: readonly unknown[] | undefined): InterfaceView[] {
   return ((table ?? []) as readonly IpInterface[]).flatMap(({ ifname, flags, address, addr_info }) => {
     if (ifname === undefined) return []
-    const addresses = (addr_info ?? []).flatMap(({ local, prefixlen, valid_life_time, secondary = false }) => {
-      if (local === undefined) return []
-      const lifetimeSeconds = valid_life_time === FOREVER ? undefined : valid_life_time
-      return [{ address: local, prefix: prefixlen, lifetimeSeconds, isSecondary: secondary }]
-    })
+    const addresses = (addr_info ?? []).flatMap(
+      ({ local, prefixlen, valid_life_time, secondary = false }) => {
+        if (local === undefined) return []
+        const lifetimeSeconds = valid_life_time === FOREVER ? undefined : valid_life_time
+        return [{ address: local, prefix: prefixlen, lifetimeSeconds, isSecondary: secondary }]
+      },
+    )
     const isUp = flags.includes('UP') && flags.includes('LOWER_UP')
     return [{ name: ifname, isUp, hardware: address ?? '', addresses }]
   })

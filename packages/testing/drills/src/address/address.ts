@@ -92,7 +92,10 @@ export const address = defineDrill({
         .map((row) => `${row.fault} ${row.trial}: ${textOf(row)}`)
     return [
       { promise: 'never two owners', violations: trialsWith((row) => row.twoOwnersMs > 0) },
-      { promise: 'a brief stall does not cost the address', violations: trialsWith((row) => row.needlessDrops > 0) },
+      {
+        promise: 'a brief stall does not cost the address',
+        violations: trialsWith((row) => row.needlessDrops > 0),
+      },
       { promise: 'a machine keeps its own address', violations: trialsWith((row) => row.hasLostOwn) },
     ]
   },

@@ -167,7 +167,9 @@ export class Lab {
 
   /** Resolves when the address that moves is no longer at this host. */
   async dropped(place: string, signal: AbortSignal): Promise<void> {
-    await until(`${place} without the address`, async () => !(await this.has(place, this.address)), { signal })
+    await until(`${place} without the address`, async () => !(await this.has(place, this.address)), {
+      signal,
+    })
   }
 
   async has(place: string, address: string): Promise<boolean> {
@@ -187,7 +189,12 @@ export class Lab {
       `route add ${addressOf(this.#subnet, 0)}/24 dev eth0 src ${own} metric 1`,
     ]
     // One process runs all commands, so that the host is without a route for too short a time to cause an election.
-    await this.#run('sh', ['-c', `printf '%s\\n' "$@" | ip -n ${this.#space(place)} -batch -`, 'sh', ...commands])
+    await this.#run('sh', [
+      '-c',
+      `printf '%s\\n' "$@" | ip -n ${this.#space(place)} -batch -`,
+      'sh',
+      ...commands,
+    ])
   }
 
   /** Gives a host its own addresses, and undoes `flush`. */
@@ -195,7 +202,16 @@ export class Lab {
     const [space, own] = [this.#space(place), this.addressOf(place)]
     await this.#ip('-n', space, 'addr', 'replace', `${own}/24`, 'dev', 'eth0')
     if (this.#family === 6)
-      await this.#ip('-n', space, 'addr', 'replace', this.#withPrefix(this.ownOf(place)), 'dev', 'eth0', 'nodad')
+      await this.#ip(
+        '-n',
+        space,
+        'addr',
+        'replace',
+        this.#withPrefix(this.ownOf(place)),
+        'dev',
+        'eth0',
+        'nodad',
+      )
     await this.#ip('-n', space, 'addr', 'flush', 'dev', 'lo', 'to', own)
     await this.#ip('-n', space, 'route', 'flush', 'proto', 'boot')
   }

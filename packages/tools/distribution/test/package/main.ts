@@ -185,7 +185,8 @@ async function leave(machines: Machines, deb: string): Promise<void> {
 
 /**
  * Machines as Debian's installer leaves them, known by their names. The power fails while the second one joins, and the
- * same line finishes that. The virtual address follows the leader without arping.
+ * same line finishes that. The virtual address follows the leader without arping. Then a disk fills up, and the
+ * package is removed.
  */
 async function useHostNames(machines: Machines, deb: string): Promise<void> {
   const names = ['n1', 'n2']
@@ -225,6 +226,14 @@ async function useHostNames(machines: Machines, deb: string): Promise<void> {
     `set -ex; tranca promote n2
     timeout 20 sh -c 'until tranca doctor | grep "n2 has the virtual address"; do sleep 0.2; done'
     tranca lock run named --addresses 10.0.0.10:5555 --ca /etc/tranca/ca.crt --cert /etc/tranca/admin.crt --key /etc/tranca/admin.key -- true`,
+  )
+  await machines.succeed(
+    'n2',
+    `set -ex; systemctl stop tranca; cp -a /var/lib/tranca /root/data; mount -t tmpfs -o size=256m disk /var/lib/tranca
+    cp -a /root/data/. /var/lib/tranca; cat /dev/zero >/var/lib/tranca/filler || true; systemctl start --no-block tranca
+    timeout 60 sh -c 'until systemctl status tranca | grep "Status: .*is full"; do sleep 0.2; done'
+    rm /var/lib/tranca/filler; timeout 60 sh -c 'until tranca doctor | grep "2 of 2 voters"; do sleep 0.5; done'
+    test -z "$(systemctl show --value -p StatusText tranca)"`,
   )
   // n1 still serves its tokens, and n2 has no majority without n1.
   await machines.succeed(
