@@ -51,6 +51,13 @@ function list(lines: readonly string[] = rows, titles = 'sequence|branch|number'
 const counters = ['nf|0101', 'nf|0102', 'orders|', 'cte|0101']
 const backup = join(cluster.directory, 'erp.tranca')
 await post(counters.slice(0, -1), 2)
+const openTabled = () => connect({ addresses: cluster.addresses, ...credentials, namespace: 'tabled' })
+const before = await openTabled()
+const bill = { owner: 'u', name: 'bill', scope: { company: '', branch: '' } }
+const spec = { kind: 'gapless', digits: 'decimal', width: 4, start: '0001' } as const
+const { row } = await before.request({ op: 'sequence.reserve', ...bill, spec, database: 7 })
+await before.request({ op: 'sequence.confirm', ...bill, value: '0001' })
+await before.close()
 await ask('backup', '--out', backup)
 await post(counters, 3)
 await cluster.kill(1)
@@ -61,6 +68,27 @@ await trancaJson(
 )
 cluster.startMember(1)
 await cluster.whenServing()
+
+await t.test('a script without a file gets one line with all questions', async (t) => {
+  const session = await openTabled()
+  t.teardown(() => session.close())
+  const committed = [{ counter: row!.counter, value: '0002' }]
+  await session.request({ op: 'sequence.checkTable', database: 7, committed })
+  const { stdout } = await ask(...SETTLE, '-n', 'tabled', '--yes')
+  const commands = stdout.replaceAll(/ \\\n +/g, ' ').match(/^ {2}tranca .*/gm) ?? []
+  t.strictSame(commands, [
+    '  tranca sequence reconcile --settle -n tabled --yes --answer latest=ANSWER --answer nothingNew=ANSWER',
+  ])
+  const unsure = await ask(...SETTLE, '-n', 'tabled', '--yes', '--answer', 'latest=no')
+  t.match(unsure.stdout, 'documents.txt --settle')
+  const words = commands[0]!.replaceAll('ANSWER', 'yes').trim().split(' ').slice(1)
+  const settled = await ask(...words)
+  t.match(settled.stdout, /issue numbers again, after 0002/)
+  t.notMatch(settled.stdout, '--answer')
+  // The test's database has no table, so only the documents can show that 0002 is used.
+  const compared = await ask(...SETTLE, list(['bill||0001', 'bill||0002']), '-n', 'tabled', '--yes')
+  t.equal(compared.code, 0, compared.stdout)
+})
 
 await t.test('the bare command finds the namespace, and prints the query and the next command', async (t) => {
   t.match((await ask('doctor')).stdout, `tranca ${SETTLE.join(' ')}`)

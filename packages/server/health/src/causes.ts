@@ -55,11 +55,17 @@ const families: readonly Family[] = [
     details: ['votesNone'],
     applies: (all) => all.some(({ code }) => code === 'votesNone'),
   },
+  // The advice to plug a hardlock in would mislead the owner of new TPMs, so those findings are only implied.
+  {
+    heads: ['tpmsNotListed', 'tpmsNotListedTomorrow'],
+    implied: ['noHardlock', 'cannotLead', 'complaint'],
+    applies: (all) => all.every(({ code }) => code !== 'hardlockAway'),
+    belongs: isAboutHardlock,
+  },
   {
     heads: ['hardlockAway', 'tpmsNotListed', 'noHardlock'],
     details: ['cannotLead', 'complaint'],
-    belongs: ({ code, problem }) =>
-      code !== 'complaint' || ['noHardlock', 'noHardlockOver'].includes(problem?.code ?? ''),
+    belongs: isAboutHardlock,
   },
   {
     heads: ['sequencesHeld', 'setBackLess', 'setBackAhead', 'counterMissing'],
@@ -123,6 +129,11 @@ export function byCause<F extends Finding>(findings: readonly F[]): Cause<F>[] {
   }
   for (const finding of left) causes.push({ finding, details: [], implied: [] })
   return causes.sort((one, other) => rankOf(one) - rankOf(other))
+}
+
+/** Returns false for a member's complaint that has another cause than the lack of a hardlock. */
+function isAboutHardlock({ code, problem }: Finding): boolean {
+  return code !== 'complaint' || ['noHardlock', 'noHardlockOver'].includes(problem?.code ?? '')
 }
 
 function rankOf({ finding, details }: Cause): number {

@@ -148,18 +148,20 @@ await t.test('one request for all TPMs, and one key back', { skip: lackOfTpm() ?
   await t.test(
     'with only new TPMs, doctor leads to the emergency key, and then to the new key',
     async (t) => {
-      const lost = ['--strike', (await serials()).join()]
-      await Promise.all(Object.values(tpms).map((tpm) => tpm.replace()))
+      const lost = ['--strike', (await serials()).slice(0, 2).join()]
+      await Promise.all([tpms.n1.replace(), tpms.n2.replace(), tpms.n3.stop()])
       await until(
         ['doctor'],
-        /^(?!BAD)(.*\n(?!BAD))*.*\nBAD +No member has a hardlock, .* n1, n2, n3\. First get an emergency key/,
+        /^Licenses are STOPPED(?:(?!BAD)[\s\S])*BAD .* the TPM of n1, n2\. First get an emergency key.*\n(?! )/,
       )
       await vendor('emergency', '--installation', 'acme', '--out', file('emergency.json'))
       await tranca('key', 'install', file('emergency.json'), '--yes')
       await until(['license', 'explain', '4000', '--user', 'ana'], /would be granted now/)
       await until(['doctor'], /^BAD +When the emergency key ends .* tranca hardlock tpm request --all/m)
+      await tpms.n3.start()
+      await until(['status'], /After midnight, these may lead: n3\./)
       const options = ['--installation', 'acme', ...lost, ...signed, file('new.term.txt')]
-      t.equal((await roundTrip('new', ...options)).match(/Hardlock added: tpm-/g)?.length, 3)
+      t.equal((await roundTrip('new', ...options)).match(/Hardlock added: tpm-/g)?.length, 2)
       await until(['status'], /After midnight, these may lead: n1, n2, n3\./)
     },
   )
