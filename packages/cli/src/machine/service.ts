@@ -122,6 +122,21 @@ function backgroundMember(folder: string): string[] {
 }
 
 /**
+ * Asks the member of this folder to read its configuration again. A member that does not run reads it at its start.
+ * `tranca doctor` names a member that this request has missed.
+ */
+export async function reloadMember(folder: string): Promise<void> {
+  if (hasSystemd(folder)) await succeeds(['systemctl', '--no-block', 'reload', 'tranca.service'])
+  else if (hasWindowsService(folder)) await succeeds(['sc', 'control', SERVICE_NAME, 'paramchange'])
+  else {
+    const start = ['node', 'start', '--config', join(folder, 'node.yml')]
+    // These are the command lines of `startMember` and of the container's supervisor.
+    const lines = [start, [...start, '--user', INSTALLED.user], [...start, '--wait-for-room']]
+    for (const pid of lines.flatMap((args) => processWith(args) ?? [])) process.kill(pid, 'SIGHUP')
+  }
+}
+
+/**
  * Starts the background job that sends a running member's alarms, under systemd or as a Windows service. In a container
  * nothing is done, because the process that supervises the member starts the job when alarm.yml appears.
  */

@@ -29,7 +29,7 @@ export const en = {
     'One path from {from} to {to} does not work: {address} ({reason:said}). Check its cable and switch.',
   addresses: 'The configurations have the same members and addresses as the cluster.',
   configuredAlone:
-    "The configuration of {node} names only itself. If its disk is lost, it cannot ask the others for its data. Add {names} to 'members' in the file if they are missing, and then restart {node}. Their addresses are in: tranca member list",
+    "The configuration of {node} names only itself. If its disk is lost, it cannot ask the others for its data. Add {names} to 'members' in the file if they are missing, and then reload {node}. It needs no restart. Their addresses are in: tranca member list",
   configuredOther:
     'The configuration of {node} has {written} as {field} of {name}, and the cluster has {is}. Correct the file. For a new host, run there: tranca member move {name:arg} --to HOST',
   configuredStranger:
@@ -174,7 +174,7 @@ export const en = {
   machineRetired:
     'This machine is retired: another one has replaced it as {name}, at {peer}. It sends no alarms and no heartbeat. Switch it off, and erase its disk: it still has the keys of the cluster.',
   memberNotJoined:
-    '{name} does not answer at {client} ({reason:said}), and has no data yet. If its machine has joined, look at its log. If not, run: tranca member invite {name:arg}',
+    '{name} is invited, but has no data yet, and does not answer at {client} ({reason:said}). Run its tranca join line on {name}. If that has been done, look at the log of {name}. Only if the line is lost or older than an hour, replace it: tranca member invite {name:arg}',
   lagging:
     '{name} is behind. It still receives data from the others. If that takes long, check its disk and network.',
   configuredPart:
@@ -211,6 +211,10 @@ export const en = {
     'The HTTP port of {name}, {address}, does not answer ({reason:said}). Programs that use HTTP get nothing there. Look for "gateway" in its log.',
   noHardlockTomorrow:
     'No member has a hardlock that works. When the emergency key ends at midnight, nobody may lead. Run: tranca hardlock status',
+  tpmsNotListed:
+    'No member has a hardlock, because the license key does not list the TPM of {names}. First get an emergency key, which brings the licenses back for today: run tranca key emergency --reason TEXT, or install one from the vendor. When all machines have joined, ask the vendor for a new key with this request: tranca hardlock tpm request --all --out FILE',
+  tpmsNotListedTomorrow:
+    'When the emergency key ends at midnight, the licenses stop, because the license key does not list the TPM of {names}. When all machines have joined, run tranca hardlock tpm request --all --out FILE, send the file to the vendor, and install the answer: tranca key install',
   hardlockOld:
     'A few power cuts can lock the TPM of {name}, because its clone is of the older kind. Run tranca hardlock tpm request --all --out FILE, send the file to the vendor, and install the answer: tranca key install',
   hardlockAway:
@@ -459,7 +463,7 @@ export const en = {
   sessionsExpired:
     '{count:number} of {of:number} sessions expired together {ageMs:duration} ago: {clients}. Their programs ended without closing them, or lost the network.',
   memberSlow:
-    '{name} answers slowly at {client}. The other members are connected to it: check the load of its machine, and the firewall on the way there.',
+    '{name} has not answered in time at {client}, and it is not known yet whether it is slow or has just failed. Look again in a few seconds. If this stays, the other members still hear from it: check the load of its machine, and the firewall on the way there.',
   memberDiskFull: '{name} has stopped because its disk is full. Make room there: it starts again by itself.',
   membersUnknown:
     'Disks, settings and certificates of {names} are unknown. So there is no ok for what concerns all members.',

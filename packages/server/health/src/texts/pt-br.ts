@@ -28,7 +28,7 @@ export const ptBr: Readonly<Record<keyof typeof en, string>> = {
     'Um caminho de {from} a {to} não funciona: {address} ({reason:said}). Verifique o cabo e o switch.',
   addresses: 'As configurações têm os mesmos membros e endereços que o cluster.',
   configuredAlone:
-    "A configuração de {node} só cita ele mesmo. Se o disco dele se perder, ele não consegue pedir os dados aos outros. Acrescente {names} a 'members' no arquivo, se faltarem, e depois reinicie {node}. Os endereços estão em: tranca member list",
+    "A configuração de {node} só cita ele mesmo. Se o disco dele se perder, ele não consegue pedir os dados aos outros. Acrescente {names} a 'members' no arquivo, se faltarem, e depois recarregue a configuração de {node}. Ele não precisa reiniciar. Os endereços estão em: tranca member list",
   configuredOther:
     'A configuração de {node} tem {written} como {field} de {name}, e o cluster tem {is}. Corrija o arquivo. Para um novo host, execute lá: tranca member move {name:arg} --to HOST',
   configuredStranger:
@@ -174,7 +174,7 @@ export const ptBr: Readonly<Record<keyof typeof en, string>> = {
   machineRetired:
     'Esta máquina está aposentada: outra a substituiu como {name}, em {peer}. Ela não envia alarmes nem heartbeat. Desligue-a e apague o disco dela: ele ainda tem as chaves do cluster.',
   memberNotJoined:
-    '{name} não responde em {client} ({reason:said}) e ainda não tem dados. Se a máquina dele já entrou no cluster, veja o log dele. Se não, execute: tranca member invite {name:arg}',
+    '{name} foi convidado, mas ainda não tem dados e não responde em {client} ({reason:said}). Execute em {name} a linha tranca join dele. Se isso já foi feito, veja o log de {name}. Só se a linha se perdeu ou tem mais de uma hora, substitua-a: tranca member invite {name:arg}',
   lagging: '{name} está atrasado. Ele ainda recebe dados dos outros. Se demorar, veja o disco e a rede.',
   configuredPart:
     'A configuração de {name} não cita {names}. Nada a fazer: o membro recebe a lista do cluster.',
@@ -210,6 +210,10 @@ export const ptBr: Readonly<Record<keyof typeof en, string>> = {
     'A porta HTTP de {name}, {address}, não responde ({reason:said}). Os programas que usam HTTP não são atendidos ali. Procure "gateway" no log dele.',
   noHardlockTomorrow:
     'Nenhum membro tem um hardlock que funcione. Quando a chave de emergência acabar, à meia-noite, ninguém poderá liderar. Execute: tranca hardlock status',
+  tpmsNotListed:
+    'Nenhum membro tem hardlock, porque a chave de licença não lista o TPM de {names}. Primeiro obtenha uma chave de emergência, que traz as licenças de volta por hoje: execute tranca key emergency --reason TEXTO, ou instale uma do fornecedor. Quando todas as máquinas tiverem entrado, peça uma chave nova ao fornecedor com este pedido: tranca hardlock tpm request --all --out ARQUIVO',
+  tpmsNotListedTomorrow:
+    'Quando a chave de emergência acabar, à meia-noite, as licenças param, porque a chave de licença não lista o TPM de {names}. Quando todas as máquinas tiverem entrado, execute tranca hardlock tpm request --all --out ARQUIVO, envie o arquivo ao fornecedor e instale a resposta: tranca key install',
   hardlockOld:
     'Algumas quedas de energia podem bloquear o TPM de {name}, porque o clone dele é do tipo antigo. Execute tranca hardlock tpm request --all --out ARQUIVO, envie o arquivo ao fornecedor e instale a resposta: tranca key install',
   hardlockAway:
@@ -460,7 +464,7 @@ export const ptBr: Readonly<Record<keyof typeof en, string>> = {
   sessionsExpired:
     '{count:number} de {of:number} sessões expiraram juntas há {ageMs:duration}: {clients}. Os programas terminaram sem fechá-las ou perderam a rede.',
   memberSlow:
-    '{name} responde devagar em {client}. Os outros membros estão conectados a ele: verifique a carga da máquina e o firewall no caminho.',
+    '{name} não respondeu a tempo em {client}, e ainda não se sabe se ele está lento ou acabou de falhar. Verifique de novo em alguns segundos. Se isso continuar, os outros membros ainda têm contato com ele: verifique a carga da máquina e o firewall no caminho.',
   memberDiskFull:
     '{name} parou porque o disco está cheio. Libere espaço nessa máquina: ele volta a iniciar sozinho.',
   membersUnknown:

@@ -1,7 +1,7 @@
 import { userName } from '@tranca/storage'
 import type { Sentence } from '@tranca/tool/sentences'
 import { commonSettings, recoverySettings } from '../config/common-settings.ts'
-import { mistakeOf } from '../config/reload.ts'
+import { addedMembers, mistakeOf } from '../config/reload.ts'
 import type { Config } from '../config/schema.ts'
 import { probeHttp } from '../environment/http-probe.ts'
 import { descriptorFacts, diskFacts, foreignFiles, isSameDevice } from '../environment/machine-facts.ts'
@@ -21,6 +21,7 @@ export class Machine implements Part {
   readonly #startedMs: number
   /** The sections of the configuration that a reload can change. */
   #reloaded: Pick<Config, 'access' | 'backup'> | undefined
+  #addedMembers: Config['members'] = []
   #mistake: string | undefined
 
   constructor(context: NodeContext, security: Pick<Security, 'certificateEnds'>) {
@@ -29,8 +30,9 @@ export class Machine implements Part {
     this.#startedMs = context.environment.clock.nowMs()
   }
 
-  reloaded({ access, backup }: Config): void {
-    this.#reloaded = { access, backup }
+  reloaded(config: Config): void {
+    this.#reloaded = { access: config.access, backup: config.backup }
+    this.#addedMembers = addedMembers(this.#context.config, config)
     this.#mistake = undefined
   }
 
@@ -76,13 +78,14 @@ export class Machine implements Part {
     const ends = this.#security.certificateEnds?.() ?? {}
     const servers = environment.directoryServers?.()
     const current = { ...config, ...this.#reloaded }
+    const members = [...config.members, ...this.#addedMembers]
     const written = replica() && ledger().history.recoveryFile
     return {
       wallMs: environment.clock.wallMs(),
       runtime: process.version,
       platform: process.platform,
       user: userName(),
-      configured: config.members.map(({ id, name, peer, client }) => ({ id, name, peer, client })),
+      configured: members.map(({ id, name, peer, client }) => ({ id, name, peer, client })),
       settings: commonSettings(current),
       ...(written && { recoveryFile: { ...written, current: recoverySettings(current) } }),
       ...(isBackupWithData && { isBackupWithData }),
