@@ -142,10 +142,9 @@ export function merged(reports: readonly LoadReport[]): Measured {
   const steps = new Map<string, Histogram>()
   let perSecond = 0
   for (const report of reports) {
+    const before = operations.count
     operations.add(report.operations)
-    let count = 0
-    for (const each of report.operations.counts) count += each
-    perSecond += count / (report.elapsedMs / 1_000)
+    perSecond += (operations.count - before) / (report.elapsedMs / 1_000)
     for (const { name, times } of report.steps) {
       const step = steps.get(name) ?? new Histogram()
       step.add(times)
