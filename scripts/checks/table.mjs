@@ -195,6 +195,7 @@ const ofEachChange = [
       'bench/measure',
       'bench/morning',
       'bench/peers',
+      'cli/drill-verdicts',
       'cli/interrupted',
       'cli/snapshot-streams',
       'drills/drill-peers',

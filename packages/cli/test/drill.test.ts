@@ -72,6 +72,7 @@ void t.test('three members with TLS and hardlocks', async (t) => {
     const changes = report.silences.filter(({ oldLeader, newLeader }) => oldLeader !== newLeader)
     t.ok(changes.length >= drained.length)
     t.strictSame([...new Set(changes.map(({ hardlock }) => hardlock))], ['proved'])
+    t.ok(report.invoiceRate > 0 && report.invoiceRate <= report.rate / 4, 'an invoice takes four requests')
     const after = await status()
     t.strictSame([after.name, after.members.filter(({ drained }) => drained)], [before.name, []])
     t.strictSame([await namespaces(), (await reader.request({ op: 'license.grants' })).grants], [[], []])
@@ -147,13 +148,14 @@ void t.test('three members with TLS and hardlocks', async (t) => {
     t.strictSame(reportOf(late).reasons, [{ code: 'faultFailed', detail: 'timeout' }])
   })
 
-  await t.test('the command kills the leader, and no further trial begins', async (t) => {
+  await t.test('a killed leader that stays away fails the drill, and no further trial begins', async (t) => {
     const { name: leader } = await status()
     const env = Object.fromEntries(said.members.map(({ name, pid }) => [`PID_${name}`, String(pid)]))
     const kill = `"${process.execPath}" -e "process.kill(process.env['PID_' + process.env.TRANCA_LEADER], 'SIGKILL')"`
-    const words = ['drill', '--run', kill, '--product', '4000', ...PATIENT, ...JSON_FORM]
+    const words = ['drill', '--run', kill, '--max-away', '1s', '--product', '4000', ...PATIENT, ...JSON_FORM]
     const report = reportOf(await tranca(words, { state, env }))
-    t.strictSame(outcomeOf(report), PASSED)
+    const reasons = [{ code: 'notBack', detail: leader }]
+    t.strictSame(outcomeOf(report), { ...PASSED, verdict: 'failed', reasons })
     const change = report.silences.find(({ oldLeader, newLeader }) => oldLeader !== newLeader)
     t.match(change, { oldLeader: leader, newLeader: (await status()).name, hardlock: /^proved$/ })
 
@@ -184,18 +186,23 @@ void t.test('three members that come back after each fault', async (t) => {
     for (const trial of [1, 2, 3]) {
       await until(`trial ${trial} begins`, () => leaderOf(trial) !== undefined)
       await cluster.kill(leaderOf(trial)!)
+      const sinceKill = running.stderr().length
       if (trial === 1) {
-        const sinceKill = running.stderr().length
-        await until('the drill waits', () => running.stderr().includes('The next trial waits', sinceKill))
+        await until('the drill waits', () =>
+          running.stderr().includes('until the cluster is healthy', sinceKill),
+        )
         t.equal(leaderOf(2), undefined)
       }
       // Wait for a new leader before the restart. The killed member could otherwise win the election, and the history
       // would not record a lost leader.
       await reader.request({ op: 'status' })
+      if (trial === 3)
+        await until('the drill waits', () => running.stderr().includes('is healthy', sinceKill))
       await cluster.restart(leaderOf(trial)!)
     }
     const { code, stdout } = await running.ended
     t.strictSame([code, stdout.match(/the drill ran the command/g)?.length], [exitCodes.ok, 3], stdout)
+    t.match(stdout, new RegExp(`${leaderOf(3)} was away for [\\d.]+ s\\.\n\n`), 'also after the last trial')
     t.match(running.stderr(), /The leader n\d runs on this machine/)
     const { lines } = await reader.request({ op: 'history.list' })
     t.ok(lines.filter(({ kind, reason }) => kind === 'leader.changed' && reason === 'silent').length >= 3)
@@ -272,6 +279,7 @@ void t.test('one member', async (t) => {
       '--trials 2',
       '--capacity --run x',
       '--max-silence 0',
+      '--max-away 1m',
     ])
       t.equal((await run('drill', ...words.split(' '))).code, exitCodes.usage, words)
   })

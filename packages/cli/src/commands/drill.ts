@@ -19,6 +19,7 @@ export function addDrill(kit: Kit, program: Command): void {
         ['--trials <number>', 'option.drillTrials', '1'],
         ['--run-timeout <duration>', 'option.drillRunTimeout', '2m'],
         ['--max-silence <duration>', 'option.drillMaxSilence', '5s'],
+        ['--max-away <duration>', 'option.drillMaxAway', '5m'],
         ['--html <file>', 'option.drillHtml'],
       ],
       shared: 'nodes',

@@ -1,14 +1,7 @@
-import { readFileSync } from 'node:fs'
-import { type ConnectionOptions, createSecureContext } from 'node:tls'
 import { parseAddress } from '@tranca/client/internal'
 import { isStopped } from '@tranca/health'
 import { assessProbe } from '@tranca/health/internal'
-import {
-  type ProbeOptions,
-  type ProbeResult,
-  probeCluster,
-  probeGateway,
-} from '@tranca/health/internal/probe'
+import { type ProbeResult, probeCluster, probeGateway } from '@tranca/health/internal/probe'
 import { formatAddress } from '@tranca/protocol/internal'
 import type { Command } from 'commander'
 import { type Kit, leaf } from '../command-kit.ts'
@@ -16,6 +9,7 @@ import type { Context } from '../context.ts'
 import { usage } from '../errors.ts'
 import { findingText } from '../findings.ts'
 import { endAsPlugin, type PluginState } from '../monitoring-plugin.ts'
+import { tlsOf } from '../probe-tls.ts'
 import { verdictText, worstLines } from '../verdict.ts'
 
 interface Options {
@@ -100,17 +94,4 @@ function gatewayAt({ texts }: Context, text: string): { address: string; isSecur
   if (url === undefined || url.href !== `${url.origin}/` || !(isSecure || url.protocol === 'http:'))
     throw usage(texts.get('probe.notUrl'))
   return { address: `${url.hostname}:${url.port || (isSecure ? 443 : 80)}`, isSecure }
-}
-
-function tlsOf({ network: { tls = {} }, texts }: Context): ProbeOptions['tls'] {
-  const [ca, cert, key] = (['ca', 'cert', 'key'] as const).map((part) => {
-    const file = tls[`${part}File`]
-    return file === undefined ? tls[part] : readFileSync(file)
-  })
-  const name: ConnectionOptions = tls.serverName === undefined ? {} : { servername: tls.serverName }
-  try {
-    return { ...name, secureContext: createSecureContext({ ca, cert, key }) }
-  } catch (error) {
-    throw usage(texts.get('probe.badFiles', { reason: (error as Error).message }))
-  }
 }

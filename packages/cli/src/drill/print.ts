@@ -1,4 +1,13 @@
-import { causeText, type DrillReport, lostText, verdictNotes, verdictText } from '@tranca/drill/internal'
+import {
+  blindSpots,
+  causeText,
+  type DrillReport,
+  isKept,
+  lostText,
+  portText,
+  verdictNotes,
+  verdictText,
+} from '@tranca/drill/internal'
 import { formatTable, printable } from '@tranca/tool'
 import type { Context } from '../context.ts'
 import { paragraphFor } from '../numbering/wrapped.ts'
@@ -23,7 +32,7 @@ export function printReport({ io, out, texts }: Context, report: DrillReport): v
       ],
       rows.map((row) => row.map((cell) => printable(cell))),
     )
-  const { capacity, faults, findings, silences, steps } = report
+  const { absences, addressSilences, capacity, faults, findings, silences, steps } = report
 
   const figures =
     paragraph('drill.summary', {
@@ -33,20 +42,36 @@ export function printReport({ io, out, texts }: Context, report: DrillReport): v
     }) +
     paragraph('drill.figures', {
       rate: number(report.rate),
-      median: ms(report.medianMs),
-      p99: ms(report.p99Ms),
+      invoices: number(report.invoiceRate),
     }) +
-    (report.unanswered > 0 ? paragraph('drill.unanswered', { count: number(report.unanswered) }) : '')
+    paragraph('drill.delays', { median: ms(report.medianMs), p99: ms(report.p99Ms) }) +
+    (report.unanswered > 0 ? paragraph('drill.unanswered', { count: number(report.unanswered) }) : '') +
+    (report.unsent > 0 ? paragraph('drill.unsent', { count: number(report.unsent) }) : '') +
+    blindSpots(report, language)
+      .map((text) => paragraphFor(io.stdout, text))
+      .join('')
+  const best = steps.find((step) => step.wanted === capacity && isKept(step))
   const stepsPart =
     steps.length > 0 &&
     table(
-      ['drill.column.wanted', 'drill.column.rate', 'drill.column.median', 'drill.column.p99'],
-      [],
-      steps.map((step) => [number(step.wanted), number(step.rate), ms(step.medianMs), ms(step.p99Ms)]),
+      [
+        'drill.column.wanted',
+        'drill.column.rate',
+        'drill.column.unsent',
+        'drill.column.median',
+        'drill.column.p99',
+      ],
+      ['drill.column.kept'],
+      steps.map((step) => [
+        ...[step.wanted, step.rate, step.unsent].map(number),
+        ms(step.medianMs),
+        ms(step.p99Ms),
+        texts.get(isKept(step) ? 'drill.kept' : 'drill.notKept'),
+      ]),
     ) +
-      (capacity === null
-        ? paragraph('drill.noCapacity')
-        : paragraph('drill.capacity', { rate: number(capacity) }))
+      (best === undefined
+        ? paragraph(capacity === null ? 'drill.noCapacity' : 'drill.noneKept')
+        : paragraph('drill.capacity', { rate: number(best.wanted), invoices: number(best.invoiceRate) }))
   const faultsPart = faults
     .map(({ atMs, error, kind, member }) =>
       paragraph(error === undefined ? `drill.fault.${kind}` : 'drill.fault.failed', {
@@ -70,6 +95,22 @@ export function printReport({ io, out, texts }: Context, report: DrillReport): v
             texts.get(`drill.hardlock.${one.hardlock}`),
           ]),
         )
+  const addressesPart =
+    addressSilences.length > 0 &&
+    table(
+      ['drill.column.at', 'drill.column.silence'],
+      ['drill.column.address'],
+      addressSilences.map((one) => [
+        seconds(one.atMs),
+        ms(one.lengthMs),
+        one.isDead ? texts.get('drill.addressDead', { address: portText(one) }) : portText(one),
+      ]),
+    )
+  const absencesPart = absences
+    .map(({ isBack, lengthMs, member }) =>
+      paragraph(isBack ? 'drill.wasAway' : 'drill.stillAway', { member, duration: seconds(lengthMs) }),
+    )
+    .join('')
   const findingsPart = findings
     .map(({ atMs, kind, name, thing, value }) =>
       paragraph(`drill.finding.${kind}`, {
@@ -93,6 +134,8 @@ export function printReport({ io, out, texts }: Context, report: DrillReport): v
   const end =
     verdict + paragraph('drill.end', { lost: lostText(report, language), twice: number(report.twice) })
   out.raw(
-    [figures, stepsPart, faultsPart, silencesPart, findingsPart, traces, end].filter(Boolean).join('\n'),
+    [figures, stepsPart, faultsPart + absencesPart, silencesPart, addressesPart, findingsPart, traces, end]
+      .filter(Boolean)
+      .join('\n'),
   )
 }

@@ -9,6 +9,8 @@ import { exitCodes } from '../exit-codes.ts'
 import { explain } from '../explain.ts'
 import { findingText } from '../findings.ts'
 import { isThisMachine } from '../machine/host-names.ts'
+import { tlsOf } from '../probe-tls.ts'
+import { version } from '../version.ts'
 import { faultCommand } from './fault-command.ts'
 import { LiveLine } from './live-line.ts'
 import { checkPageFile, writePage } from './page-file.ts'
@@ -35,6 +37,7 @@ export async function drill(context: Context, flags: DrillFlags): Promise<void> 
 async function reportOf(context: Context, { command, ...settings }: DrillSettings): Promise<DrillReport> {
   const { addresses, io, network, texts, timeoutMs: deadlineMs } = context
   const live = new LiveLine(context, settings.mode)
+  const client = `${context.client} drill`
   const interrupt = new AbortController()
   // The first signal stops the load gracefully. A second signal finds no handler, and ends the process.
   const stopListening = io.onSignal(['SIGINT', 'SIGTERM', 'SIGHUP'], () => {
@@ -47,8 +50,11 @@ async function reportOf(context: Context, { command, ...settings }: DrillSetting
       runDrill({
         ...settings,
         admin,
-        connection: { ...network, addresses, client: `${context.client} drill`, deadlineMs },
+        connection: { ...network, addresses, client, deadlineMs },
+        http: { client, timeoutMs: deadlineMs, tls: network.tls && tlsOf(context), token: network.auth },
+        release: version,
         command: command && {
+          line: command.line,
           trials: command.trials,
           run: live.hiddenDuring(faultCommand(command.line, command.timeoutMs, io)),
         },

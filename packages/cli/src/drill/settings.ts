@@ -16,6 +16,7 @@ export interface DrillFlags {
   readonly trials?: string
   readonly runTimeout?: string
   readonly maxSilence?: string
+  readonly maxAway?: string
   readonly html?: string
 }
 
@@ -24,6 +25,7 @@ export interface DrillSettings {
   readonly durationMs: number
   readonly rate: number
   readonly maxSilenceMs: number
+  readonly maxAwayMs: number
   readonly product: number | undefined
   readonly command: { readonly line: string; readonly trials: number; readonly timeoutMs: number } | undefined
 }
@@ -58,12 +60,14 @@ export function settingsOf({ texts }: Context, flags: DrillFlags): DrillSettings
   const mode = capacity ? 'capacity' : run === undefined ? modeByFaults.get(faults) : 'command'
   if (mode === undefined) throw usage(texts.get('drill.badFaults', { text: faults }))
   const endsWithTrials = mode === 'planned' || mode === 'command'
+  if (!endsWithTrials) refuseGiven(flags, ['maxAway'], 'onlyWith', '--run / --faults planned')
   const seconds = wholeNumber('--seconds', flags.seconds, 1, SECONDS_MAX) ?? (endsWithTrials ? 0 : 60)
   return {
     mode,
     durationMs: seconds * 1_000,
     rate: wholeNumber('--rate', flags.rate, RATE_MIN, RATE_MAX) ?? 200,
     maxSilenceMs: duration('--max-silence', flags.maxSilence ?? '5s'),
+    maxAwayMs: duration('--max-away', flags.maxAway ?? '5m'),
     product: product === undefined ? undefined : productOf('--product', product),
     command:
       run === undefined

@@ -4,8 +4,7 @@ export const drillEn = {
   'option.drillSeconds':
     'length of the load; with --faults planned or --run, the drill ends with its last trial unless this is given and longer',
   'option.drillRate': 'requests per second',
-  'option.drillCapacity':
-    'double the rate step by step until the answers fall behind; this slows the other clients down',
+  'option.drillCapacity': 'find the highest rate that the cluster keeps; this slows the other clients down',
   'option.drillProduct': 'also hold one license of this concurrent product',
   'option.drillFaults':
     'wait: a person causes the fault; planned: promote and drain each member, as an administrator; none: only load',
@@ -14,9 +13,10 @@ export const drillEn = {
   'option.drillTrials': 'how many times to run that command',
   'option.drillRunTimeout': 'time limit of that command',
   'option.drillMaxSilence': 'longest acceptable time without an answer',
+  'option.drillMaxAway': 'how long to wait for a member after a trial of --run or --faults planned',
   'option.drillHtml': 'also write the report to this file, as one page that works offline',
   'exit.passed': 'the drill passed',
-  'exit.failed': 'the drill failed: an answer was lost or doubled, or a silence was too long',
+  'exit.failed': 'the drill failed, and the report says why',
   'exit.undecided': 'the drill could not begin, or could not decide',
   'cause.DRILL_NOT_BEGUN': 'The drill has not begun. {why}',
   'drill.badFaults': "--faults: '{text}', expected wait, planned or none",
@@ -35,7 +35,8 @@ export const drillEn = {
   'drill.refused.productRefused':
     'The user tranca-drill would get no license of product {product} ({cause}). Run the drill without --product, or look at: tranca license rules',
   'drill.began': 'The drill makes load in the namespace {namespace}.',
-  'drill.causeFault': '{leader} leads. You can pull its cable or stop its machine now.',
+  'drill.causeFault':
+    '{leader} leads. You can pull its cable or stop its machine now. Bring it back before the drill ends.',
   'drill.leaderHere':
     '{leader} leads, and runs on this machine. You can kill its process now. Do not pull its cable, because that would cut off the drill too. To try the cable, run the drill on another machine, or promote another member.',
   'drill.commandHere':
@@ -43,15 +44,20 @@ export const drillEn = {
   'drill.awaitsRemoval':
     'The drill waits up to {duration} to remove the namespace {namespace}, because a lost session in it has not yet expired.',
   'drill.causeNoFault': 'Cause no fault now. {why}',
-  'drill.awaitsMembers': 'The drill waits until every member answers and has caught up.',
-  'drill.awaitsHealth': 'The next trial waits until the cluster is healthy.',
+  'drill.awaitsMembers': 'The drill waits until every member has caught up, and each given address answers.',
+  'drill.awaitsHealth': 'The drill waits until the cluster is healthy, and its addresses answer.',
   'drill.stopping': 'The drill stops and cleans up. If you end it now, the next run cleans up.',
   'drill.live': '{at}  {state}  answers {answers}  silences {silences}  lost {lost}  twice {twice}',
   'drill.live.leader': 'leader {leader}',
   'drill.live.silent': 'NO ANSWER for {duration}',
   'drill.summary': 'The cluster {cluster} gave {answers} answers in {duration}.',
-  'drill.figures': 'Rate: {rate} a second. Median: {median}. 99th percentile: {p99}.',
+  'drill.figures': 'Rate: {rate} answers a second, with {invoices} whole invoices.',
+  'drill.delays': 'Median: {median}. 99th percentile: {p99}.',
   'drill.unanswered': 'Requests without an answer: {count}. They do not count as lost.',
+  'drill.unsent': 'Requests that were due, but never sent: {count}. The delays include their wait.',
+  'drill.column.unsent': 'NEVER SENT',
+  'drill.column.kept': 'KEPT',
+  'drill.column.address': 'NEW CONNECTIONS TO',
   'drill.column.wanted': 'WANTED/S',
   'drill.column.rate': 'ANSWERS/S',
   'drill.column.median': 'MEDIAN',
@@ -62,8 +68,14 @@ export const drillEn = {
   'drill.column.newLeader': 'NEW LEADER',
   'drill.column.hardlock': 'ITS HARDLOCK',
   'drill.capacity':
-    'The capacity is {rate} answers a second, as seen from this machine. The limit may be this machine, the network or the cluster.',
+    'The capacity is {rate} requests a second, with {invoices} whole invoices, as seen from this machine. The limit may be this machine, the network or the cluster.',
   'drill.noCapacity': 'The drill has not reached the limit of the cluster.',
+  'drill.noneKept': 'Not even the first rate was kept. Begin with a lower --rate.',
+  'drill.kept': 'yes',
+  'drill.notKept': 'no',
+  'drill.addressDead': '{address}, which did not come back',
+  'drill.wasAway': '{member} was away for {duration}.',
+  'drill.stillAway': '{member} was still away after {duration}.',
   'drill.fault.promote': 'At {at}, the drill promoted {member}.',
   'drill.fault.drain': 'At {at}, the drill drained {member}.',
   'drill.fault.command': 'At {at}, the drill ran the command for the leader {member}.',
@@ -97,7 +109,7 @@ export const drillPtBr: Readonly<Record<keyof typeof drillEn, string>> = {
     'duração da carga; com --faults planned ou --run, o simulado termina na última rodada, a menos que este valor seja informado e maior',
   'option.drillRate': 'pedidos por segundo',
   'option.drillCapacity':
-    'dobra a taxa em etapas até as respostas ficarem para trás; isso deixa os outros clientes mais lentos',
+    'procura a maior taxa que o cluster sustenta; isso deixa os outros clientes mais lentos',
   'option.drillProduct': 'também ocupa uma licença deste produto concorrente',
   'option.drillFaults':
     'wait: uma pessoa provoca a falha; planned: promove e drena cada membro, como administrador; none: só carga',
@@ -106,9 +118,10 @@ export const drillPtBr: Readonly<Record<keyof typeof drillEn, string>> = {
   'option.drillTrials': 'quantas vezes executar esse comando',
   'option.drillRunTimeout': 'tempo limite desse comando',
   'option.drillMaxSilence': 'maior tempo aceitável sem resposta',
+  'option.drillMaxAway': 'quanto esperar por um membro depois de uma rodada de --run ou --faults planned',
   'option.drillHtml': 'também grava o relatório neste arquivo, como uma página que funciona sem rede',
   'exit.passed': 'o simulado terminou com aprovação',
-  'exit.failed': 'reprovação: resposta perdida ou em dobro, ou silêncio longo demais',
+  'exit.failed': 'o simulado terminou com reprovação, e o relatório diz por quê',
   'exit.undecided': 'o simulado não pôde começar ou ficou sem conclusão',
   'cause.DRILL_NOT_BEGUN': 'O simulado não começou. {why}',
   'drill.badFaults': "--faults: '{text}', esperava-se wait, planned ou none",
@@ -127,7 +140,8 @@ export const drillPtBr: Readonly<Record<keyof typeof drillEn, string>> = {
   'drill.refused.productRefused':
     'O usuário tranca-drill não receberia uma licença do produto {product} ({cause}). Execute o simulado sem --product, ou consulte: tranca license rules',
   'drill.began': 'O simulado gera carga no namespace {namespace}.',
-  'drill.causeFault': '{leader} é o líder. Você já pode puxar o cabo ou desligar a máquina dele.',
+  'drill.causeFault':
+    '{leader} é o líder. Você já pode puxar o cabo ou desligar a máquina dele. Traga-o de volta antes de o simulado terminar.',
   'drill.leaderHere':
     '{leader} é o líder e está nesta máquina. Você já pode matar o processo dele. Não puxe o cabo, porque isso isolaria também o simulado. Para testar o cabo, execute o simulado em outra máquina ou promova outro membro.',
   'drill.commandHere':
@@ -135,16 +149,22 @@ export const drillPtBr: Readonly<Record<keyof typeof drillEn, string>> = {
   'drill.awaitsRemoval':
     'O simulado espera até {duration} para remover o namespace {namespace}, porque uma sessão perdida nele ainda não expirou.',
   'drill.causeNoFault': 'Não provoque uma falha agora. {why}',
-  'drill.awaitsMembers': 'O simulado espera até que todos os membros respondam e estejam em dia.',
-  'drill.awaitsHealth': 'A próxima rodada espera até o cluster ficar saudável.',
+  'drill.awaitsMembers':
+    'O simulado espera até que todos os membros estejam em dia e cada endereço informado responda.',
+  'drill.awaitsHealth': 'O simulado espera até o cluster ficar saudável e os endereços dele responderem.',
   'drill.stopping':
     'O simulado vai parar e fazer a limpeza. Se você o encerrar agora, a próxima execução faz a limpeza.',
   'drill.live': '{at}  {state}  respostas {answers}  silêncios {silences}  perdidas {lost}  em dobro {twice}',
   'drill.live.leader': 'líder {leader}',
   'drill.live.silent': 'SILÊNCIO há {duration}',
   'drill.summary': 'O cluster {cluster} deu {answers} respostas em {duration}.',
-  'drill.figures': 'Taxa: {rate} por segundo. Mediana: {median}. Percentil 99: {p99}.',
+  'drill.figures': 'Taxa: {rate} respostas por segundo, com {invoices} notas completas.',
+  'drill.delays': 'Mediana: {median}. Percentil 99: {p99}.',
   'drill.unanswered': 'Pedidos sem resposta: {count}. Eles não contam como perdidos.',
+  'drill.unsent': 'Pedidos previstos, mas nunca enviados: {count}. As esperas incluem o tempo deles.',
+  'drill.column.unsent': 'NÃO ENVIADOS',
+  'drill.column.kept': 'SUSTENTOU',
+  'drill.column.address': 'NOVAS CONEXÕES COM',
   'drill.column.wanted': 'PEDIDOS/S',
   'drill.column.rate': 'RESPOSTAS/S',
   'drill.column.median': 'MEDIANA',
@@ -155,8 +175,14 @@ export const drillPtBr: Readonly<Record<keyof typeof drillEn, string>> = {
   'drill.column.newLeader': 'NOVO LÍDER',
   'drill.column.hardlock': 'HARDLOCK DELE',
   'drill.capacity':
-    'A capacidade é de {rate} respostas por segundo, vista desta máquina. O limite pode ser esta máquina, a rede ou o cluster.',
+    'A capacidade é de {rate} pedidos por segundo, com {invoices} notas completas, vista desta máquina. O limite pode ser esta máquina, a rede ou o cluster.',
   'drill.noCapacity': 'O simulado não chegou ao limite do cluster.',
+  'drill.noneKept': 'Nem a primeira taxa foi sustentada. Comece com um --rate menor.',
+  'drill.kept': 'sim',
+  'drill.notKept': 'não',
+  'drill.addressDead': '{address}, que não voltou',
+  'drill.wasAway': '{member} ficou fora do ar por {duration}.',
+  'drill.stillAway': '{member} continuava fora do ar depois de {duration}.',
   'drill.fault.promote': 'Aos {at}, o simulado promoveu {member}.',
   'drill.fault.drain': 'Aos {at}, o simulado drenou {member}.',
   'drill.fault.command': 'Aos {at}, o simulado executou o comando para o líder {member}.',

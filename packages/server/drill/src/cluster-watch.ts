@@ -16,26 +16,44 @@ export class ClusterWatch {
   status: NodeStatus
   readonly #admin: Admin
   readonly #rollCall: RollCall
+  readonly #first: NodeStatus
 
   constructor(admin: Admin, status: NodeStatus) {
     this.#admin = admin
     this.status = status
+    this.#first = status
     this.#rollCall = new RollCall(status)
   }
 
-  /**
-   * Polls the leader's status until the signal aborts. After each answer, it calls `onStatus` with the names of the
-   * voting members that have stopped working since the previous answer.
-   */
-  async follow(signal: AbortSignal, onStatus: (gone: readonly string[]) => void): Promise<void> {
+  /** Polls the leader's status until the signal aborts, and calls `onStatus` after each answer. */
+  async follow(signal: AbortSignal, onStatus: () => void): Promise<void> {
     while (!signal.aborted) {
-      const before = this.status
-      if (await this.look(signal)) {
-        const working = workingIn(this.status)
-        onStatus(workingIn(before).filter((name) => !working.includes(name)))
-      }
+      if (await this.look(signal)) onStatus()
       await pause(limits.pollMs, signal)
     }
+  }
+
+  /** The names of the members that are worse off than when the drill began. */
+  get damage(): Readonly<Record<'away' | 'withoutHardlock' | 'drained', string[]>> {
+    const lost = (namesIn: (status: NodeStatus) => string[]) => {
+      const now = namesIn(this.status)
+      return namesIn(this.#first).filter((name) => !now.includes(name))
+    }
+    return {
+      away: lost(workingIn),
+      withoutHardlock: lost((status) =>
+        votersOf(status).flatMap(({ isWorking, mayLead, name }) => (isWorking && mayLead ? name : [])),
+      ).filter((name) => workingIn(this.status).includes(name)),
+      drained: this.status.members
+        .filter(
+          ({ drained, id }) => drained && this.#first.members.some((one) => one.id === id && !one.drained),
+        )
+        .map(({ name }) => name),
+    }
+  }
+
+  get isDamaged(): boolean {
+    return Object.values(this.damage).some((names) => names.length > 0)
   }
 
   /** Fetches and stores the leader's status. Returns false if no leader has answered. */

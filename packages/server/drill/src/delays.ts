@@ -1,6 +1,6 @@
 import { Histogram } from './histogram.ts'
 import { limits } from './limits.ts'
-import type { Timeline } from './report.ts'
+import type { Figures, Timeline } from './report.ts'
 
 interface Bucket {
   answers: number
@@ -8,26 +8,56 @@ interface Bucket {
   maxMs: number
 }
 
-/** Records the response times of all requests, both as a histogram and as a timeline. */
+/** What has become of the requests that were due in one period. */
+class Tally {
+  /** The time from when each request was due until it was answered or given up. */
+  readonly delays = new Histogram()
+  answers = 0
+  unanswered = 0
+  unsent = 0
+  invoices = 0
+
+  figures(durationMs: number): Figures {
+    const { count, p50Ms, p99Ms } = this.delays.quantiles()
+    const perSecond = (amount: number) => Math.round((amount * 1_000) / Math.max(1, durationMs))
+    return {
+      answers: this.answers,
+      unanswered: this.unanswered,
+      unsent: this.unsent,
+      rate: perSecond(this.answers),
+      invoiceRate: perSecond(this.invoices),
+      medianMs: count === 0 ? null : rounded(p50Ms),
+      p99Ms: count === 0 ? null : rounded(p99Ms),
+    }
+  }
+}
+
+/** Records the delays of all requests, both as a histogram and as a timeline. */
 export class Delays {
-  readonly all = new Histogram()
-  /**
-   * The response times in the current step of a capacity test, which raises the request rate step by step. `beginStep`
-   * resets them.
-   */
-  step = new Histogram()
+  readonly all = new Tally()
+  /** The current step of a capacity test, which changes the request rate step by step. */
+  step = new Tally()
   #stepMs: number = limits.firstStepMs
   #buckets = new Map<number, Bucket>()
 
   record(atMs: number, delayMs: number): void {
-    this.all.record(delayMs)
-    this.step.record(delayMs)
+    this.#count('answers', delayMs)
     while (atMs >= this.#stepMs * limits.pointsMax) this.#doubleStep()
     this.#add(Math.floor(atMs / this.#stepMs), { answers: 1, sumMs: delayMs, maxMs: delayMs })
   }
 
+  /** Records requests that got no answer. They count with the time that they have waited, which is a lower bound. */
+  giveUp(outcome: 'unanswered' | 'unsent', waitedMs: number, count = 1): void {
+    for (let left = count; left > 0; left--) this.#count(outcome, waitedMs)
+  }
+
+  countInvoice(): void {
+    this.all.invoices++
+    this.step.invoices++
+  }
+
   beginStep(): void {
-    this.step = new Histogram()
+    this.step = new Tally()
   }
 
   timeline(): Timeline {
@@ -38,6 +68,13 @@ export class Delays {
       maxMs: rounded(maxMs),
     }))
     return { stepMs: this.#stepMs, points }
+  }
+
+  #count(outcome: 'answers' | 'unanswered' | 'unsent', delayMs: number): void {
+    for (const tally of [this.all, this.step]) {
+      tally[outcome]++
+      tally.delays.record(delayMs)
+    }
   }
 
   #add(index: number, more: Bucket): void {
@@ -57,13 +94,6 @@ export class Delays {
     this.#stepMs *= 2
     for (const [index, bucket] of finer) this.#add(Math.floor(index / 2), bucket)
   }
-}
-
-/** Returns the rate of the answers in a period, and the median and 99th percentile of their delays. */
-export function figuresOf(histogram: Histogram, durationMs: number) {
-  const { count, p50Ms, p99Ms } = histogram.quantiles()
-  if (count === 0) return { rate: 0, medianMs: null, p99Ms: null }
-  return { rate: Math.round((count * 1_000) / durationMs), medianMs: rounded(p50Ms), p99Ms: rounded(p99Ms) }
 }
 
 function rounded(ms: number): number {

@@ -1,18 +1,22 @@
+import { setMaxListeners } from 'node:events'
+import { hostname } from 'node:os'
 import { type Admin, connect, RefusedError, type RequestOf, type Session, TrancaError } from '@tranca/client'
 import type { Finding } from '@tranca/health'
+import { Absences } from './absences.ts'
+import { AddressWatch } from './address-watch.ts'
 import { capacityOf, raiseRate } from './capacity.ts'
 import { awayIn, ClusterWatch } from './cluster-watch.ts'
-import { figuresOf } from './delays.ts'
+import { type EndpointOptions, findEndpoints } from './endpoints.ts'
 import { checkCounters } from './final-check.ts'
 import { limits } from './limits.ts'
 import { Load } from './load.ts'
 import { type Access, defineSequences, newNamespace, removeEarlier, removeOwn } from './namespace.ts'
 import { checkPreconditions, DrillRefusedError } from './preconditions.ts'
-import type { DrillReport, Fault, Leftover, Mode, Reason, Silence, Step } from './report.ts'
+import type { Absence, DrillReport, Fault, Leftover, Mode, Port, Reason, Silence, Step } from './report.ts'
 import { lengthOf } from './silence-log.ts'
 import { type FaultCommand, Trials } from './trials.ts'
 import { judge } from './verdict.ts'
-import { pause } from './waiting.ts'
+import { pause, waitFor } from './waiting.ts'
 
 export interface DrillOptions extends Access {
   readonly mode: Mode
@@ -21,9 +25,16 @@ export interface DrillOptions extends Access {
   /** The request rate, per second. In the mode `capacity`, this is the rate of the first step. */
   readonly rate: number
   readonly maxSilenceMs: number
+  /** How long the drill waits for a member to come back after a trial of its own. */
+  readonly maxAwayMs: number
   readonly product: number | undefined
+  readonly http: EndpointOptions['http']
+  /** The release of the program that runs the drill. */
+  readonly release: string
   /** The user's command that causes a fault, and how many times to run it. Only the mode `command` has this option. */
-  readonly command?: { readonly run: FaultCommand; readonly trials: number } | undefined
+  readonly command?:
+    | { readonly line: string; readonly run: FaultCommand; readonly trials: number }
+    | undefined
   /** Returns true if a member with this client address runs on the drill's own machine. */
   readonly isOwnAddress: (address: string) => Promise<boolean>
   /** Aborting this signal stops the drill's requests early. The drill still checks the results, cleans up and reports. */
@@ -64,7 +75,7 @@ type Measured = Omit<DrillReport, 'leftBehind' | 'cleaned' | 'isInHistory'>
  * @throws DrillRefusedError, or an error of the client library, if the drill cannot begin
  */
 export async function runDrill(options: DrillOptions): Promise<DrillReport> {
-  const { admin, mode, product } = options
+  const { admin, http, maxAwayMs, mode, product, signal } = options
   const { status } = await admin.request({ op: 'status' })
   const role = (await admin.principal())?.role ?? 'admin'
   const watch = new ClusterWatch(admin, status)
@@ -72,6 +83,8 @@ export async function runDrill(options: DrillOptions): Promise<DrillReport> {
   await checkPreconditions(admin, watch, { mode, namespace, product, role })
   const ownMembers = new Set<number>()
   for (const { id, client } of status.members) if (await options.isOwnAddress(client)) ownMembers.add(id)
+  const given = [options.connection.addresses].flat()
+  const { endpoints, unreached } = await findEndpoints({ admin, addresses: given, http }, status, signal)
   // A session declares whether it belongs to a production or a development installation of the ERP. The cluster raises
   // an alarm when a production session stops responding. So the drill declares `production` only if it must take a
   // license.
@@ -82,15 +95,18 @@ export async function runDrill(options: DrillOptions): Promise<DrillReport> {
     role === 'admin' && (await note(admin, { kind: 'drill.began', name: namespace, value: mode }))
   const silenceMinMs = Math.min(limits.silenceMinMs, options.maxSilenceMs)
   const load = new Load(sessions, { session, product, silenceMinMs })
-  const trials = new Trials({ admin, watch, load, signal: options.signal, timeoutMs: session.deadlineMs })
-  const measured = await measure(options, { namespace, load, trials, watch, ownMembers }).finally(() =>
-    load.close(),
-  )
+  const timeoutMs = session.deadlineMs
+  const addresses = new AddressWatch(endpoints, load, watch, Math.max(timeoutMs, options.maxSilenceMs))
+  const trials = new Trials({ admin, watch, addresses, load, signal, timeoutMs, maxAwayMs })
+  const run = { namespace, load, trials, watch, addresses, unreached, ownMembers }
+  const measured = await measure(options, run).finally(() => load.close())
   if (isInHistory) await note(admin, { kind: 'drill.ended', name: namespace, reason: measured.verdict })
   const denied: Leftover = { kind: 'namespace', name: namespace, cause: 'denied' }
-  const leftover = role === 'admin' ? await removeOwn(options, namespace) : denied
-  const cleaned =
-    leftover === undefined && !options.signal.aborted ? await removeEarlier(options, namespace) : []
+  // The cleanup also uses the members' own addresses, because a given address may have died in the drill.
+  const known = [...new Set([...given, ...watch.status.members.flatMap(({ client }) => client || [])])]
+  const access = { ...options, connection: { ...options.connection, addresses: known } }
+  const leftover = role === 'admin' ? await removeOwn(access, namespace) : denied
+  const cleaned = leftover === undefined && !signal.aborted ? await removeEarlier(access, namespace) : []
   for (const name of cleaned) await note(admin, { kind: 'drill.ended', name, reason: 'cleaned' })
   return {
     ...measured,
@@ -118,30 +134,33 @@ interface Run {
   readonly load: Load
   readonly trials: Trials
   readonly watch: ClusterWatch
+  readonly addresses: AddressWatch
+  readonly unreached: readonly Port[]
   /** The ids of the members that run on the drill's own machine. */
   readonly ownMembers: ReadonlySet<number>
 }
 
 async function measure(options: DrillOptions, run: Run): Promise<Measured> {
   const { admin, connection, maxSilenceMs, mode, signal } = options
-  const { namespace, load, trials, watch } = run
+  const { namespace, load, trials, watch, addresses } = run
   const { deadlineMs } = connection
   const startedAt = new Date().toISOString()
-  const { term } = watch.status
-  const absences: Fault[] = []
-  const noteHardlock = () => {
+  const { term, version } = watch.status
+  const absences = new Absences(watch.status)
+  const noteStatus = () => {
+    absences.note(watch.status, load)
     // Further silences under the same leader may have followed the one in which it took over.
     for (const silence of load.log.silences.toReversed()) {
       if (silence.after !== watch.status.node) return
-      if (silence.hardlock === 'unknown') silence.hardlock = watch.hardlock
+      // A leader's proof counts as long as the wait for it is no longer than an acceptable silence.
+      const isInTime = silence.hardlock === 'notProved' && load.now() - silence.fromMs <= maxSilenceMs
+      if (silence.hardlock === 'unknown' || isInTime) silence.hardlock = watch.hardlock
     }
   }
   const ended = new AbortController()
-  const following = watch.follow(ended.signal, (gone) => {
-    noteHardlock()
-    for (const member of gone.slice(0, limits.eventsMax - absences.length))
-      absences.push({ atMs: Math.round(load.now()), kind: 'observed', member })
-  })
+  // Each open connection to a given address listens to this signal.
+  setMaxListeners(0, ended.signal)
+  const following = Promise.all([watch.follow(ended.signal, noteStatus), addresses.follow(ended.signal)])
   let wasReady = false
   const ticker = setInterval(() => {
     const progress = progressOf(run)
@@ -159,17 +178,19 @@ async function measure(options: DrillOptions, run: Run): Promise<Measured> {
     const stopMs = load.now()
     hasRecovered = await load.stop(isInterrupted ? deadlineMs : Math.max(deadlineMs, maxSilenceMs))
     durationMs = Math.round(Math.max(stopMs, load.log.silences.at(-1)?.toMs ?? 0))
+    if (hasRecovered) {
+      await watch.look()
+      const isWhole = () => !watch.isDamaged && watch.hardlock !== 'notProved'
+      if (!trials.hasGivenUp) await waitFor(isWhole, limits.lastLookMs, signal)
+      await addresses.finish(signal)
+    }
+    isInterrupted ||= signal.aborted
   } finally {
     clearInterval(ticker)
     ended.abort()
     await following
   }
-  if (hasRecovered && (await watch.look())) noteHardlock()
-  const unchecked = hasRecovered
-    ? await checkCounters(admin, load, { namespace, deadlineMs })
-    : isInterrupted
-      ? 'deadline'
-      : undefined
+  noteStatus()
   const silences = load.log.silences.map(
     (one): Silence => ({
       atMs: Math.round(one.fromMs),
@@ -179,7 +200,22 @@ async function measure(options: DrillOptions, run: Run): Promise<Measured> {
       hardlock: one.hardlock,
     }),
   )
-  const faults = mode === 'planned' || mode === 'command' ? trials.faults : observed(silences, absences)
+  const changes = silences.filter(({ oldLeader, newLeader }) => oldLeader !== newLeader)
+  const seen = {
+    mode,
+    ...load.delays.all.figures(durationMs),
+    silences,
+    addressSilences: addresses.silences(changes),
+    absences: absences.list(load.now()),
+    maxSilenceMs,
+  }
+  const { longestSuspensionMs, suspendedMs } = load.clock
+  const unchecked = hasRecovered
+    ? await checkCounters(admin, load, { namespace, deadlineMs })
+    : isInterrupted
+      ? 'deadline'
+      : undefined
+  const faults = mode === 'planned' || mode === 'command' ? trials.faults : observed(changes, seen.absences)
   const hasFault = faults.length > 0 || watch.status.term !== term
   const { lost, twice, findings } = load.checks
   const doubts: Reason[] = [
@@ -190,24 +226,32 @@ async function measure(options: DrillOptions, run: Run): Promise<Measured> {
     ...[...load.refusals].map((detail) => ({ code: 'refused', detail }) as const),
     ...(unchecked === undefined ? [] : [{ code: 'notChecked', detail: unchecked } as const]),
   ]
+  const { cluster, members, name: leader } = watch.status
+  const end = {
+    leaderWithoutHardlock: watch.hardlock === 'notProved' ? leader : undefined,
+    damage: watch.damage,
+    hasGivenUp: trials.hasGivenUp,
+  }
   return {
-    ...judge({ lost, twice, silences, maxSilenceMs }, doubts),
-    mode,
+    ...judge({ ...seen, ...end, lost, twice, longestSuspensionMs }, doubts),
     startedAt,
     durationMs,
-    cluster: watch.status.cluster,
+    suspendedMs: Math.round(suspendedMs),
+    release: { cluster: version, drill: options.release },
+    host: hostname(),
+    cluster,
     addresses: [connection.addresses].flat(),
-    members: watch.status.members.map(({ name }) => name),
+    untested: run.unreached,
+    members: members.map(({ name }) => name),
+    machines: members.map(({ client, name }) => ({ member: name, address: client })),
+    command: options.command?.line ?? null,
     namespace,
     product: options.product === undefined ? null : String(options.product),
-    answers: load.delays.all.count,
-    ...figuresOf(load.delays.all, durationMs),
-    silences,
-    maxSilenceMs,
+    wanted: mode === 'capacity' ? null : options.rate,
+    ...seen,
     faults,
     lost,
     twice,
-    unanswered: load.unanswered,
     findings,
     steps,
     capacity: capacityOf(steps),
@@ -235,8 +279,9 @@ async function causeFaults(options: DrillOptions, { load, trials }: Run): Promis
   if (mode === 'capacity') return raiseRate(load, durationMs, signal)
   if (mode === 'planned') await trials.planned()
   if (command !== undefined) await trials.commanded(command.run, command.trials, durationMs)
-  if (trials.reason === undefined)
-    await pause(Math.max(durationMs - load.now(), trials.faults.length > 0 ? limits.calmMs : 0), signal)
+  // A timer also runs while the drill's process is suspended, and the drill's clock does not.
+  while (trials.reason === undefined && load.now() < durationMs && !signal.aborted)
+    await pause(durationMs - load.now(), signal)
   return []
 }
 
@@ -244,25 +289,28 @@ async function causeFaults(options: DrillOptions, { load, trials }: Run): Promis
  * Returns the faults that the drill saw but did not cause, in order of time: changes of the leader, and followers that
  * have left.
  */
-function observed(silences: readonly Silence[], absences: readonly Fault[]): Fault[] {
-  const changes = silences.filter(({ oldLeader, newLeader }) => oldLeader !== newLeader)
-  const wasLeader = ({ atMs, member }: Fault) =>
+function observed(changes: readonly Silence[], absences: readonly Absence[]): Fault[] {
+  const wasLeader = ({ atMs, member }: Absence) =>
     changes.some(
       (one) =>
-        one.oldLeader === member && atMs >= one.atMs && atMs <= one.atMs + one.lengthMs + limits.faultWaitMs,
+        one.oldLeader === member &&
+        atMs >= one.atMs - limits.sameChangeMs &&
+        atMs <= one.atMs + one.lengthMs + limits.faultWaitMs,
     )
   return [
     ...changes.map(({ atMs, oldLeader }): Fault => ({ atMs, kind: 'observed', member: oldLeader })),
-    ...absences.filter((absence) => !wasLeader(absence)),
+    ...absences
+      .filter((absence) => !wasLeader(absence))
+      .map(({ atMs, member }): Fault => ({ atMs, kind: 'observed', member })),
   ].sort((a, b) => a.atMs - b.atMs)
 }
 
-function progressOf({ namespace, load, trials, watch, ownMembers }: Run): Progress {
+function progressOf({ namespace, load, trials, watch, addresses, ownMembers }: Run): Progress {
   const { silentMs, checks } = load
   return {
     namespace,
     atMs: load.now(),
-    answers: load.delays.all.count,
+    answers: load.delays.all.answers,
     leader: watch.status.name,
     isLeaderHere: ownMembers.has(watch.status.node),
     silentMs: silentMs < limits.silenceMinMs ? 0 : silentMs,
@@ -270,7 +318,7 @@ function progressOf({ namespace, load, trials, watch, ownMembers }: Run): Progre
     lost: checks.lost,
     twice: checks.twice,
     obstacle: watch.obstacle,
-    isReadyForFault: watch.isReadyForFault(load),
+    isReadyForFault: watch.isReadyForFault(load) && !addresses.isSilent,
     isWaitingForHealth: trials.isWaitingForHealth,
   }
 }

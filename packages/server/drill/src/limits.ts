@@ -11,16 +11,24 @@ export const limits = {
    * before they have expired.
    */
   removalWaitMs: 22_000,
-  /** The most tasks that one session runs at once. The drill skips further tasks while all sessions are at this limit. */
+  /** The most tasks that one session runs at once. Further requests wait, and that time counts as their delay. */
   tasksMax: 256,
-  /** The number of lock names for which the tasks compete. */
+  /** A request that could not be sent within this time after it was due is never sent. */
+  lateMaxMs: 60_000,
+  /** The number of lock names for which the tasks compete while few of them run. */
   locks: 16,
+  /** With more tasks, there are this many lock names for each, so that about nine of ten invoices get their lock at any rate. */
+  locksPerTask: 8,
   /**
    * How long a drill session holds a lock or license before it releases it and acquires one again. Sessions do this in
    * a loop, so that something is held when a fault happens.
    */
   holdMs: 1_000,
   tickMs: 5,
+  /** How often the drill reads its clock, and decides whether an address needs a new connection. */
+  lookMs: 20,
+  /** The time between two new connections to a given address: around a fault, and otherwise. */
+  reconnect: { fastMs: 50, slowMs: 1_000 },
   /** The shortest period without answers that is reported as a silence. A change of the leader is always reported. */
   silenceMinMs: 250,
   /** If two sessions notice the same change of the leader within this time, the drill reports one outage and not two. */
@@ -42,13 +50,12 @@ export const limits = {
   statusMs: 1_000,
   /** How long a voting member counts as reachable after it has answered the leader. */
   evidenceMs: 1_500,
-  /**
-   * How long the cluster must stay healthy before the drill causes a fault, and how long the drill keeps sending
-   * requests after the last fault.
-   */
+  /** How long the cluster must stay healthy before the drill causes a fault, and after its last one. */
   calmMs: 1_000,
-  /** How long the drill waits for the cluster to become healthy between two faults. A machine may have to boot. */
+  /** How long the drill waits for the cluster to become healthy after a trial, if no member is missing. */
   healthWaitMs: 300_000,
+  /** How long a drill that is about to end waits for a member whose absence it has not caused. */
+  lastLookMs: 3_000,
   /** After the user's command for causing a fault has exited, the drill waits this long to observe that fault. */
   faultWaitMs: 10_000,
   /**
@@ -56,8 +63,12 @@ export const limits = {
    * maintenance). The cluster then ends the drain by itself, so a killed drill leaves no member drained.
    */
   drainMs: 30_000,
-  /** The most steps that the search for the capacity takes. Each step doubles the rate. */
+  /** The most steps that the search for the capacity takes. */
   stepsMax: 12,
+  /** The search for the capacity ends when the lowest rate that was not kept is within this factor of the capacity. */
+  capacityFactor: 1.15,
   /** The cluster counts as overloaded if its rate of answers is below this fraction of the target request rate. */
   keptUpShare: 0.9,
+  /** A step has not kept its rate if more than this fraction of its requests was still unsent at its end. */
+  unsentShare: 0.01,
 } as const

@@ -9,9 +9,11 @@ import {
 } from '@tranca/client'
 import { Random } from '@tranca/tool'
 import { Checks } from './checks.ts'
+import { Clock } from './clock.ts'
 import { Delays } from './delays.ts'
 import { limits } from './limits.ts'
 import { sequencesOf } from './namespace.ts'
+import { Schedule } from './schedule.ts'
 import { SilenceLog } from './silence-log.ts'
 import { SilenceMeter } from './silence-meter.ts'
 import { LICENSE_USER, type TaskClient, type TaskOperation, type TaskRequest, tasks } from './tasks.ts'
@@ -36,21 +38,21 @@ interface Lane {
 }
 
 /** The kinds of tasks that the load generator starts, in round-robin order. */
-const ROUND = [tasks.lock, tasks.next, tasks.gapless] as const
+const ROUND = [tasks.invoice, tasks.next] as const
 
 /**
  * The drill's load generator. It sends requests at a steady rate, checks each answer, and measures response times and
- * periods without answers.
+ * periods without answers. Each place in the schedule is filled by one request: the next one of a running task, or else
+ * the first one of a new task.
  */
 export class Load {
-  readonly #startMs = performance.now()
-  readonly now = (): number => performance.now() - this.#startMs
+  readonly clock = new Clock()
+  readonly now = this.clock.now
   readonly checks = new Checks(this.now)
   readonly delays = new Delays()
   readonly log: SilenceLog
   /** The codes of the refusals that a healthy cluster would not have given. */
   readonly refusals = new Set<string>()
-  unanswered = 0
   /** The target rate of the load, in requests per second. */
   rate = 0
   readonly #options: LoadOptions
@@ -59,8 +61,9 @@ export class Load {
   readonly #running = new Set<Promise<void>>()
   readonly #stopping = new AbortController()
   readonly #closing = new AbortController()
-  /** The number of requests that may be sent now to keep the target rate. It is negative if the sender is ahead. */
-  #credit = 0
+  readonly #schedule = new Schedule(0)
+  /** The running tasks whose next request is not yet due. Each is called with the time at which it is due. */
+  readonly #early: ((dueMs: number | undefined) => void)[] = []
   #turn = 0
   #silenceEndMs = Number.NEGATIVE_INFINITY
   #defect: unknown
@@ -102,12 +105,19 @@ export class Load {
 
   /** Starts no more tasks, and waits for the open ones. Returns false if the cluster has not answered them in time. */
   async stop(withinMs: number): Promise<boolean> {
-    this.#stopping.abort()
+    this.#stopSchedule()
     const isDone = await waitFor(() => this.#running.size === 0, withinMs)
     if (this.#defect !== undefined) throw this.#defect
     const { silentMs } = this
     if (!isDone) this.log.add(this.now() - silentMs, this.now(), this.#lanes[0]!.leader, undefined)
+    this.dropUnsent()
     return isDone
+  }
+
+  /** Gives up the requests that are still unsent, and were due before `beforeMs`. */
+  dropUnsent(beforeMs = Number.POSITIVE_INFINITY): void {
+    for (const { count, dueMs } of this.#schedule.drop(beforeMs))
+      this.delays.giveUp('unsent', this.now() - dueMs, count)
   }
 
   /**
@@ -123,45 +133,55 @@ export class Load {
   }
 
   async close(): Promise<void> {
-    this.#stopping.abort()
+    this.#stopSchedule()
     this.#closing.abort()
+    this.clock.stop()
     await Promise.all(this.#lanes.map(({ session }) => session.close()))
     await Promise.all(this.#running)
   }
 
+  /** Lets no more requests become due. The running tasks still send their remaining requests. */
+  #stopSchedule(): void {
+    this.#stopping.abort()
+    for (const send of this.#early.splice(0)) send(undefined)
+  }
+
   async #pace(): Promise<void> {
-    let lastMs = this.now()
     while (!this.#stopping.signal.aborted) {
       const nowMs = this.now()
-      this.#credit += ((nowMs - lastMs) * this.rate) / 1_000
-      lastMs = nowMs
-      this.#startDueTasks()
+      this.#schedule.advance(nowMs, this.rate)
+      this.dropUnsent(nowMs - limits.lateMaxMs)
+      this.#sendDueRequests()
       await pause(limits.tickMs)
     }
   }
 
-  #startDueTasks(): void {
-    // After an outage, many tasks send their second request at once, which makes `#credit` (the number of requests that
-    // may be sent now) very negative. This lower bound keeps that burst from delaying new tasks.
-    this.#credit = Math.max(this.#credit, -1 - (this.rate * limits.tickMs) / 1_000)
-    while (this.#credit >= 1 && !this.#stopping.signal.aborted) {
+  #sendDueRequests(): void {
+    while (!this.#schedule.isEmpty && this.#early.length > 0) this.#early.shift()!(this.#schedule.take())
+    while (!this.#schedule.isEmpty && !this.#stopping.signal.aborted) {
       const ready = this.#lanes.filter(({ idle, session }) => idle.length > 0 && session.status !== 'ended')
-      const lane = ready[this.#turn % ready.length]
-      if (lane === undefined) {
-        // No session can take another task. Keep at most one tick's worth of unsent requests, so that no burst follows
-        // later.
-        this.#credit = Math.min(this.#credit, (this.rate * limits.tickMs) / 1_000)
-        return
-      }
+      const lane = ready[Math.floor(this.#turn / ROUND.length) % ready.length]
+      if (lane === undefined) return
       const owner = lane.idle.pop()!
       const task = ROUND[this.#turn++ % ROUND.length]!
+      const locks = Math.max(limits.locks, limits.locksPerTask * this.#running.size)
+      // The task takes its first place in the schedule before it returns.
+      const running = task({ ...this.#clientOf(lane, owner), locks })
       this.#track(
-        this.#attempt(task(this.#clientOf(lane, owner))).then(() => {
+        this.#attempt(running).then((outcome) => {
+          const isInTime = !this.#stopping.signal.aborted
+          if (outcome === 'done' && task === tasks.invoice && isInTime) this.delays.countInvoice()
           lane.idle.push(owner)
-          this.#startDueTasks()
+          this.#sendDueRequests()
         }),
       )
     }
+  }
+
+  /** Waits for a place in the schedule, and returns its time. After the end of the load, there may be none. */
+  async #whenDue(): Promise<number | undefined> {
+    if (!this.#schedule.isEmpty || this.#stopping.signal.aborted) return this.#schedule.take()
+    return new Promise((resolve) => this.#early.push(resolve))
   }
 
   /** Holds a lock or license nearly all the time, so that one is held when a fault happens. */
@@ -206,9 +226,8 @@ export class Load {
 
   async #measured<N extends TaskOperation>(lane: Lane, session: Session, request: RequestOf<N>) {
     if (session.status === 'ended') throw session.signal.reason
-    const calledMs = this.now()
-    this.#credit--
-    lane.meter.called(calledMs)
+    const dueMs = await this.#whenDue()
+    lane.meter.called(this.now())
     let isAnswered = true
     try {
       return await this.#checked(session, request)
@@ -218,10 +237,10 @@ export class Load {
     } finally {
       const nowMs = this.now()
       if (isAnswered) {
-        this.delays.record(nowMs, nowMs - calledMs)
+        if (dueMs !== undefined) this.delays.record(nowMs, nowMs - dueMs)
         this.#answered(lane, nowMs)
       } else {
-        this.unanswered++
+        if (dueMs !== undefined) this.delays.giveUp('unanswered', nowMs - dueMs)
         lane.meter.ended(nowMs, false)
       }
     }

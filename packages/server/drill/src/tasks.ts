@@ -78,8 +78,16 @@ export const tasks = {
       waitMs,
       priority: 0,
     })
-    if (hold !== undefined) await hold()
-    await perform<'lock.release'>({ op: 'lock.release', owner, names: [name], token })
+    try {
+      if (hold !== undefined) await hold()
+    } finally {
+      await perform<'lock.release'>({ op: 'lock.release', owner, names: [name], token })
+    }
+  },
+
+  /** Posts a whole invoice in four requests: it takes a lock, reserves and confirms a number, and releases the lock. */
+  invoice(client: TaskClient): Promise<void> {
+    return tasks.lock({ ...client, hold: () => tasks.gapless(client) })
   },
 
   async next({ owner, fast: name, perform }: TaskClient): Promise<void> {

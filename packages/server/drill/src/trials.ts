@@ -1,5 +1,6 @@
 import { type Admin, TrancaError } from '@tranca/client'
 import { mayTakeOver, votersOf } from '@tranca/health/internal'
+import type { AddressWatch } from './address-watch.ts'
 import { type ClusterWatch, workingIn } from './cluster-watch.ts'
 import { limits } from './limits.ts'
 import type { Load } from './load.ts'
@@ -15,10 +16,13 @@ export type FaultCommand = (
 export interface TrialsContext {
   readonly admin: Admin
   readonly watch: ClusterWatch
+  readonly addresses: AddressWatch
   readonly load: Load
   readonly signal: AbortSignal
   /** The time limit for a planned change of the leader. */
   readonly timeoutMs: number
+  /** How long the drill waits for a member to come back after a trial. */
+  readonly maxAwayMs: number
 }
 
 /** Causes the drill's faults, one in each trial, and records them. No further trial runs after one has gone wrong. */
@@ -29,6 +33,8 @@ export class Trials {
   reason: Reason | undefined
   /** True while the drill has been waiting unusually long (over three times `limits.calmMs`) for a healthy cluster. */
   isWaitingForHealth = false
+  /** True if the drill has waited in vain for a member, or for its hardlock. */
+  hasGivenUp = false
   readonly #context: TrialsContext
   /** The number of voting members that were working when the drill began. */
   readonly #workingCount: number
@@ -43,12 +49,12 @@ export class Trials {
    * over. At the end, the original leader leads again.
    */
   async planned(): Promise<void> {
-    const { watch } = this.#context
+    const { addresses, watch } = this.#context
     const first = { id: watch.status.node, name: watch.status.name }
     const members = votersOf(watch.status).filter(mayTakeOver)
     const follows = ({ id }: Member) => id !== watch.status.node
     const remaining = new Set(members)
-    while (remaining.size > 0) {
+    while (remaining.size > 0 && !addresses.hasDeadAddress) {
       const member = [...remaining].find(follows) ?? [...remaining][0]!
       remaining.delete(member)
       // `#promote` makes a member the leader, which tests nothing if `member` already leads. In that case, first move
@@ -56,17 +62,19 @@ export class Trials {
       if (!follows(member) && !(await this.#promote(members.find(follows)!))) return
       if (!(await this.#promote(member)) || !(await this.#drain(member))) return
     }
-    if (members.some(({ id }) => id === first.id)) await this.#promote(first)
+    if (members.some(({ id }) => id === first.id) && !(await this.#promote(first))) return
+    await this.#whenHealthy()
   }
 
   /**
-   * Runs the user's command that causes a fault, up to `count` times, and waits for a healthy cluster before each run.
-   * After each run, the drill waits until it observes the fault. It gives up after `limits.faultWaitMs`, or at
-   * `untilMs` since the drill's start if that is later.
+   * Runs the user's command that causes a fault, up to `count` times, and waits for a healthy cluster before and after
+   * each run. The drill must observe the fault within `limits.faultWaitMs`, or by `untilMs` since the drill's start if
+   * that is later.
    */
   async commanded(command: FaultCommand, count: number, untilMs: number): Promise<void> {
-    const { load, signal, watch } = this.#context
-    for (let number = 1; number <= count && (await this.#whenHealthy()); number++) {
+    const { addresses, load, signal, watch } = this.#context
+    for (let number = 1; (await this.#whenHealthy()) && number <= count; number++) {
+      if (addresses.hasDeadAddress) return
       const { status } = watch
       const { node, name: leader, members } = status
       const address = members.find(({ id }) => id === node)!.client
@@ -104,8 +112,9 @@ export class Trials {
   }
 
   async #drain({ id, name }: Member): Promise<boolean> {
-    const { admin, load, watch } = this.#context
+    const { addresses, admin, load, watch } = this.#context
     if (!(await this.#whenHealthy())) return false
+    if (addresses.hasDeadAddress) return true
     // Skip a member that an administrator has drained (taken out of leadership) meanwhile. The drill ends each of its
     // own drains afterwards, and would thereby undo the administrator's.
     if (watch.status.members.some((member) => member.id === id && member.drained)) return true
@@ -138,21 +147,27 @@ export class Trials {
   }
 
   /**
-   * Waits until requests are answered, all voting members are back, and the cluster would survive the loss of its
-   * leader. Returns false after a timeout or an abort.
+   * Waits until requests are answered, all voting members are back, the cluster would survive the loss of its leader,
+   * and each given address answers or is dead. Returns false after a timeout or an abort.
    */
   async #whenHealthy(): Promise<boolean> {
-    const { load, signal, watch } = this.#context
+    const { addresses, load, maxAwayMs, signal, watch } = this.#context
     const startMs = load.now()
     let sinceMs = startMs
-    const isCalm = () => watch.isReadyForFault(load)
+    const isCalm = () => watch.isReadyForFault(load) && addresses.isSettled
     const isHealthy = async () => {
       this.isWaitingForHealth = load.now() - startMs > 3 * limits.calmMs
+      const { away, withoutHardlock } = watch.damage
+      const isMissing = away.length + withoutHardlock.length > 0 || load.silentMs > maxAwayMs
+      this.hasGivenUp = isMissing && load.now() - startMs >= maxAwayMs
+      if (this.hasGivenUp) return false
       if (!isCalm()) sinceMs = load.now()
       if (load.now() - sinceMs < limits.calmMs) return false
       return (await watch.obstacleOfAll()) === undefined && isCalm()
     }
-    const isReady = await waitFor(isHealthy, limits.healthWaitMs, signal)
+    const withinMs = Math.max(limits.healthWaitMs, maxAwayMs) + limits.calmMs
+    const hasEnded = await waitFor(async () => (await isHealthy()) || this.hasGivenUp, withinMs, signal)
+    const isReady = hasEnded && !this.hasGivenUp
     this.isWaitingForHealth = false
     if (!isReady && !signal.aborted) this.reason = { code: 'notHealthy' }
     return isReady && !signal.aborted

@@ -71,6 +71,18 @@ await t.test('the page needs no script and no network, and has no missing value'
   }
 })
 
+await t.test('the page says what was tried, where, and what the drill could not see', async (t) => {
+  const page = reportPage({ ...samples.failed, suspendedMs: 1_500 }, 'en')
+  const facts = textOf(page, '<dl class="facts">')
+  t.match(facts, 'Release of Tranca 0.7.0 Members n1 (10.0.0.1:5555), n2 (10.0.0.2:5555), n3')
+  t.match(facts, 'Machine of the drill appserver-1')
+  t.match(facts, 'Command ssh $TRANCA_LEADER_HOST reboot')
+  t.match(facts, 'Wanted requests a second 200')
+  t.match(textOf(page, '<dl class="figures">'), 'Invoices a second 38')
+  t.match(textOf(page, '<p class="verdict failed">'), 'own process stood still for 1.5 s')
+  t.match(reportPage(samples.capacity, 'en'), 'kept is 3,200 requests a second, with 640 whole invoices')
+})
+
 await t.test('names stay text', async (t) => {
   const name = '"><img>&'
   const { failed } = samples
@@ -81,7 +93,13 @@ await t.test('names stay text', async (t) => {
       namespace: name,
       product: name,
       addresses: [name],
-      members: [name],
+      machines: [{ member: name, address: name }],
+      host: name,
+      command: name,
+      release: { cluster: name, drill: name },
+      untested: [{ address: name, port: 'http' }],
+      addressSilences: [{ ...failed.addressSilences[0]!, address: name }],
+      absences: [{ ...failed.absences[0]!, member: name }],
       reasons: [{ code: 'faultFailed', detail: name }],
       silences: [{ ...failed.silences[0]!, oldLeader: name, newLeader: name }],
       faults: [{ atMs: 1, kind: 'command', member: name, error: name }],
@@ -91,7 +109,7 @@ await t.test('names stay text', async (t) => {
     'en',
   )
   t.notMatch(page, /<img/)
-  t.equal(page.split('&quot;&gt;&lt;img&gt;&amp;').length - 1, 15)
+  t.equal(page.split('&quot;&gt;&lt;img&gt;&amp;').length - 1, 22)
 })
 
 await t.test('the page of an hour with the most silences and faults is below 1 MB', async (t) => {

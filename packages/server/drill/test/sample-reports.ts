@@ -1,4 +1,4 @@
-import type { DrillReport, Silence, Timeline } from '../src/report.ts'
+import type { DrillReport, Silence, Step, Timeline } from '../src/report.ts'
 
 const DURATION_MS = 60_000
 const STEP_MS = 100
@@ -34,16 +34,29 @@ const passed: DrillReport = {
   mode: 'wait',
   startedAt: '2026-11-21T14:30:00.000Z',
   durationMs: DURATION_MS,
+  suspendedMs: 0,
+  release: { cluster: '0.7.0', drill: '0.7.0' },
+  host: 'appserver-1',
   cluster: 'erp',
   addresses: ['10.0.0.10:5555'],
+  untested: [],
   members: ['n1', 'n2', 'n3'],
+  machines: [1, 2, 3].map((id) => ({ member: `n${id}`, address: `10.0.0.${id}:5555` })),
+  command: null,
   namespace: 'tranca-drill-0123456789ab',
   product: null,
   answers: 12_000,
+  unsent: 0,
+  wanted: 200,
   rate: 200,
+  invoiceRate: 38,
   medianMs: 2.1,
   p99Ms: 640,
   silences: [short],
+  addressSilences: [
+    { address: '10.0.0.10:5555', port: 'client', atMs: 20_000, lengthMs: 1_300, isDead: false },
+  ],
+  absences: [{ member: 'n1', atMs: 20_000, lengthMs: 12_000, isBack: true }],
   maxSilenceMs: 5_000,
   faults: [{ atMs: 20_000, kind: 'observed', member: 'n1' }],
   lost: 0,
@@ -58,7 +71,21 @@ const passed: DrillReport = {
   isInHistory: true,
 }
 
-const calm: DrillReport = { ...passed, silences: [], faults: [], p99Ms: 9.4, timeline: timelineWith([]) }
+/** Returns a capacity step of one second, in which `rate` of the `wanted` requests were answered. */
+export function step(wanted: number, rate: number): Step {
+  const counts = { answers: rate, unanswered: 0, unsent: wanted - rate }
+  return { atMs: 0, wanted, rate, invoiceRate: Math.round(rate / 5), ...counts, medianMs: 3, p99Ms: 11 }
+}
+
+const calm: DrillReport = {
+  ...passed,
+  silences: [],
+  addressSilences: [],
+  absences: [],
+  faults: [],
+  p99Ms: 9.4,
+  timeline: timelineWith([]),
+}
 
 export const samples = {
   passed,
@@ -67,6 +94,7 @@ export const samples = {
     verdict: 'failed',
     reasons: [{ code: 'lost' }, { code: 'twice' }, { code: 'silenceTooLong' }],
     mode: 'command',
+    command: 'ssh $TRANCA_LEADER_HOST reboot',
     product: '4000',
     silences: [short, long],
     faults: [short, long].map(({ atMs, oldLeader }) => ({ atMs, kind: 'command', member: oldLeader })),
@@ -86,10 +114,8 @@ export const samples = {
   capacity: {
     ...calm,
     mode: 'capacity',
-    steps: [
-      { atMs: 0, wanted: 3_200, rate: 3_200, medianMs: 3, p99Ms: 11 },
-      { atMs: 5_000, wanted: 6_400, rate: 5_100, medianMs: 80, p99Ms: 190 },
-    ],
-    capacity: 5_100,
+    wanted: null,
+    steps: [step(3_200, 3_200), step(6_400, 5_100)],
+    capacity: 3_200,
   },
 } as const satisfies Record<string, DrillReport>

@@ -15,10 +15,11 @@ const labels = catalog(
     longest: 'Longest silence',
     noneSeen: 'none',
     rate: 'Answers a second',
+    invoiceRate: 'Invoices a second',
     median: 'Median delay',
     p99: '99th percentile',
     figuresNote:
-      'An answer is lost if the cluster gave it and later did not have it. A number, lock or license is given twice if two clients got it. Half of the answers came within the median delay, and 99% within the 99th percentile.',
+      'An answer is lost if the cluster gave it and later did not have it. A number, lock or license is given twice if two clients got it. An invoice takes a lock, draws and confirms a number, and releases the lock. Half of the requests were answered within the median delay, and 99% within the 99th percentile, counted from when each was due.',
 
     plotTitle: 'Delay of the answers, in ms',
     slowest: 'slowest',
@@ -47,6 +48,13 @@ const labels = catalog(
     unknown: 'unknown',
     onlyFirst: 'The table has the first {shown} of {count} cases.',
 
+    newConnections: 'New connections',
+    newConnectionsNote:
+      'A program that is connected can move to another member by itself. A program that starts, or that uses HTTP, depends on these addresses, so the drill keeps connecting to them.',
+    address: 'Address',
+    notBack: '{length}, did not come back',
+    absences: 'Members that were away',
+
     faults: 'Faults',
     fault: 'Fault',
     member: 'Member',
@@ -70,14 +78,20 @@ const labels = catalog(
 
     capacity: 'Capacity',
     capacityFound:
-      'The drill reached {rate} answers a second. The limit may be its own machine, the network or the cluster.',
+      'The highest rate that was kept is {rate} requests a second, with {invoices} whole invoices a second. The limit may be its own machine, the network or the cluster.',
     noCapacity: 'The drill did not reach the limit of the cluster.',
-    wanted: 'Requests a second',
+    noneKept: 'Not even the first rate was kept.',
+    wanted: 'Wanted requests a second',
+    notKept: '{rate}, not kept',
 
     run: 'About this drill',
     cluster: 'Cluster',
     members: 'Members',
-    addresses: 'Reached through',
+    release: 'Release of Tranca',
+    twoReleases: '{cluster} at the leader, {drill} in the drill',
+    host: 'Machine of the drill',
+    addresses: 'Given addresses',
+    command: 'Command',
     started: 'Start',
     duration: 'Duration',
     mode: 'Method',
@@ -92,6 +106,7 @@ const labels = catalog(
     namespace: 'Namespace',
     answers: 'Answers',
     unanswered: 'Unanswered requests',
+    unsent: 'Requests never sent',
     history: "In the cluster's history",
     yes: 'yes',
     no: 'no',
@@ -112,10 +127,11 @@ const labels = catalog(
     longest: 'Maior silêncio',
     noneSeen: 'nenhum',
     rate: 'Respostas por segundo',
+    invoiceRate: 'Notas por segundo',
     median: 'Espera mediana',
     p99: 'Percentil 99',
     figuresNote:
-      'Uma resposta conta como perdida se o cluster a deu e depois a esqueceu. Há entrega em dobro se dois clientes recebem o mesmo número, a mesma trava ou a mesma licença. Metade das respostas chegou dentro da espera mediana, e 99% dentro do percentil 99.',
+      'Uma resposta conta como perdida se o cluster a deu e depois a esqueceu. Há entrega em dobro se dois clientes recebem o mesmo número, a mesma trava ou a mesma licença. Uma nota pega uma trava, tira e confirma um número e solta a trava. Metade dos pedidos foi respondida dentro da espera mediana, e 99% dentro do percentil 99, a contar da hora prevista para cada um.',
 
     plotTitle: 'Espera pelas respostas, em ms',
     slowest: 'a mais lenta',
@@ -144,6 +160,13 @@ const labels = catalog(
     unknown: 'desconhecido',
     onlyFirst: 'A tabela mostra os primeiros {shown} casos, de {count}.',
 
+    newConnections: 'Novas conexões',
+    newConnectionsNote:
+      'Um programa já conectado consegue passar sozinho para outro membro. Um programa que inicia, ou que usa HTTP, depende destes endereços, e por isso o simulado se conecta a eles o tempo todo.',
+    address: 'Endereço',
+    notBack: '{length}, não voltou',
+    absences: 'Membros que ficaram fora do ar',
+
     faults: 'Falhas',
     fault: 'Falha',
     member: 'Membro',
@@ -167,14 +190,20 @@ const labels = catalog(
 
     capacity: 'Capacidade',
     capacityFound:
-      'O simulado chegou a {rate} respostas por segundo. O limite pode ser a máquina dele, a rede ou o cluster.',
+      'A maior taxa sustentada foi de {rate} pedidos por segundo, com {invoices} notas completas por segundo. O limite pode ser a máquina dele, a rede ou o cluster.',
     noCapacity: 'O simulado não chegou ao limite do cluster.',
-    wanted: 'Pedidos por segundo',
+    noneKept: 'Nem a primeira taxa foi sustentada.',
+    wanted: 'Pedidos desejados por segundo',
+    notKept: '{rate}, não sustentada',
 
     run: 'Sobre este simulado',
     cluster: 'Cluster',
     members: 'Membros',
-    addresses: 'Acessado por',
+    release: 'Versão do Tranca',
+    twoReleases: '{cluster} no líder, {drill} no simulado',
+    host: 'Máquina do simulado',
+    addresses: 'Endereços informados',
+    command: 'Comando',
     started: 'Início',
     duration: 'Duração',
     mode: 'Método',
@@ -189,6 +218,7 @@ const labels = catalog(
     namespace: 'Namespace',
     answers: 'Respostas',
     unanswered: 'Pedidos sem resposta',
+    unsent: 'Pedidos nunca enviados',
     history: 'No histórico do cluster',
     yes: 'sim',
     no: 'não',

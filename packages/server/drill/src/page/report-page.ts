@@ -1,12 +1,19 @@
 import type { Language } from '@tranca/tool/internal'
 import type { DrillReport } from '../report.ts'
-import { causeText, lostText, verdictNotes, verdictText } from '../texts.ts'
+import { blindSpots, causeText, lostText, verdictNotes, verdictText } from '../texts.ts'
 import { document } from './document.ts'
 import { escaped } from './escaped.ts'
 import { type PageWords, pageWords } from './page-words.ts'
 import { delayFigure } from './report-plot.ts'
 import { reportStyle } from './report-style.ts'
-import { capacitySection, faultSection, findingSection, silenceSection } from './report-tables.ts'
+import {
+  absenceSection,
+  addressSection,
+  capacitySection,
+  faultSection,
+  findingSection,
+  silenceSection,
+} from './report-tables.ts'
 
 /** Returns the report as one HTML page for a manager or an auditor. The page needs no script and no other file. */
 export function reportPage(report: DrillReport, language: Language): string {
@@ -19,7 +26,9 @@ export function reportPage(report: DrillReport, language: Language): string {
     findingSection(report, words),
     delayFigure(report, words),
     silenceSection(report, words),
+    addressSection(report, words),
     faultSection(report, words),
+    absenceSection(report, words),
     capacitySection(report, words),
     factSection(report, words),
   ]
@@ -34,6 +43,7 @@ function verdictBox(report: DrillReport, words: PageWords): string {
     sentences.push(longestMs === 0 ? say('allKept') : say('allKeptAfter', { longest: length(longestMs) }))
     if (report.faults.length === 0) sentences.push(say('withoutFault'))
   }
+  sentences.push(...blindSpots(report, language))
   const verdict = `<strong>${escaped(verdictText(report, language))}</strong>`
   return `<p class="verdict ${report.verdict}">${verdict} ${escaped(sentences.join(' '))}</p>`
 }
@@ -48,7 +58,7 @@ function keyFigures(report: DrillReport, { language, say, number, length }: Page
       longestMs === 0 ? say('noneSeen') : length(longestMs),
       longestMs > report.maxSilenceMs,
     ),
-    entry(say('rate'), number(report.rate)),
+    entry(say('invoiceRate'), number(report.invoiceRate)),
     entry(say('median'), length(report.medianMs)),
     entry(say('p99'), length(report.p99Ms)),
   ]
@@ -56,20 +66,26 @@ function keyFigures(report: DrillReport, { language, say, number, length }: Page
 }
 
 function factSection(report: DrillReport, { language, say, number, moment, seconds }: PageWords): string {
-  const { leftBehind, product } = report
+  const { command, leftBehind, machines, product, release, wanted } = report
   const leftovers = leftBehind.map(({ kind, name, cause }) =>
     say(`left.${kind}`, { name, cause: causeText(cause, language) }),
   )
   const facts = [
     entry(say('cluster'), report.cluster),
-    entry(say('members'), report.members.join(', ')),
+    entry(say('release'), release.cluster === release.drill ? release.cluster : say('twoReleases', release)),
+    entry(say('members'), machines.map(({ address, member }) => `${member} (${address})`).join(', ')),
+    entry(say('host'), report.host),
     entry(say('addresses'), report.addresses.join(', ')),
     entry(say('started'), moment(report.startedAt)),
     entry(say('duration'), seconds(report.durationMs)),
     entry(say('mode'), say(`mode.${report.mode}`)),
+    ...(command === null ? [] : [entry(say('command'), command)]),
     entry(say('work'), product === null ? say('locksAndNumbers') : say('withLicenses', { product })),
+    ...(wanted === null ? [] : [entry(say('wanted'), number(wanted))]),
+    entry(say('rate'), number(report.rate)),
     entry(say('answers'), number(report.answers)),
     entry(say('unanswered'), number(report.unanswered)),
+    entry(say('unsent'), number(report.unsent)),
     entry(say('namespace'), report.namespace),
     entry(say('history'), say(report.isInHistory ? 'yes' : 'no')),
     entry(say('leftBehind'), leftovers.join('; ') || say('nothing')),
@@ -81,6 +97,6 @@ function entry(name: string, value: string, isBad = false): string {
   return `<div><dt>${escaped(name)}</dt><dd${isBad ? ' class="bad"' : ''}>${escaped(value)}</dd></div>`
 }
 
-function longestSilenceMs({ silences }: DrillReport): number {
-  return Math.max(0, ...silences.map(({ lengthMs }) => lengthMs))
+function longestSilenceMs({ addressSilences, silences }: DrillReport): number {
+  return Math.max(0, ...[...silences, ...addressSilences].map(({ lengthMs }) => lengthMs))
 }

@@ -1,5 +1,6 @@
+import { isKept } from '../capacity.ts'
 import type { DrillReport } from '../report.ts'
-import { causeText } from '../texts.ts'
+import { causeText, portText } from '../texts.ts'
 import { table } from './document.ts'
 import { escaped } from './escaped.ts'
 import type { PageWords } from './page-words.ts'
@@ -29,6 +30,30 @@ export function silenceSection({ silences, maxSilenceMs }: DrillReport, words: P
     say(`hardlock.${hardlock}`),
   ])
   return section(say('silences'), [table(head, rows), paragraph(note, 'note')])
+}
+
+export function addressSection({ addressSilences, maxSilenceMs }: DrillReport, words: PageWords): string {
+  if (addressSilences.length === 0) return ''
+  const { say, length, seconds } = words
+  const rows = addressSilences.map((one) => {
+    const remark = one.isDead ? 'notBack' : one.lengthMs > maxSilenceMs ? 'tooLong' : undefined
+    const silence = length(one.lengthMs)
+    return [seconds(one.atMs), portText(one), remark ? say(remark, { length: silence }) : silence]
+  })
+  return section(say('newConnections'), [
+    table([say('time'), say('address'), say('number')], rows),
+    paragraph(say('newConnectionsNote'), 'note'),
+  ])
+}
+
+export function absenceSection({ absences }: DrillReport, { say, seconds }: PageWords): string {
+  if (absences.length === 0) return ''
+  const rows = absences.map(({ atMs, isBack, lengthMs, member }) => [
+    seconds(atMs),
+    member,
+    isBack ? seconds(lengthMs) : say('notBack', { length: seconds(lengthMs) }),
+  ])
+  return section(say('absences'), [table([say('time'), say('member'), say('length')], rows)])
 }
 
 export function faultSection({ faults }: DrillReport, { language, say, seconds }: PageWords): string {
@@ -62,17 +87,23 @@ export function findingSection(report: DrillReport, { say, number, seconds }: Pa
 
 export function capacitySection({ steps, capacity }: DrillReport, words: PageWords): string {
   if (steps.length === 0) return ''
-  const { say, number, length, seconds } = words
-  const rows = steps.map(({ atMs, wanted, rate, medianMs, p99Ms }) => [
-    seconds(atMs),
-    number(wanted),
-    number(rate),
-    length(medianMs),
-    length(p99Ms),
+  const { say, number, length } = words
+  const rows = steps.map((step) => [
+    isKept(step) ? number(step.wanted) : say('notKept', { rate: number(step.wanted) }),
+    number(step.rate),
+    number(step.invoiceRate),
+    number(step.unsent),
+    length(step.medianMs),
+    length(step.p99Ms),
   ])
+  const best = steps.find((step) => step.wanted === capacity && isKept(step))
   return section(say('capacity'), [
-    paragraph(capacity === null ? say('noCapacity') : say('capacityFound', { rate: number(capacity) })),
-    table([say('time'), say('wanted'), say('rate'), say('median'), say('p99')], rows),
+    paragraph(
+      best === undefined
+        ? say(capacity === null ? 'noCapacity' : 'noneKept')
+        : say('capacityFound', { rate: number(best.wanted), invoices: number(best.invoiceRate) }),
+    ),
+    table([say('wanted'), say('rate'), say('invoiceRate'), say('unsent'), say('median'), say('p99')], rows),
   ])
 }
 
