@@ -20,11 +20,11 @@ await t.test('latencies are told per kind, refusals included, calls without an a
   story.refused(a, [0, 3], nextOf('u1'), 'overflow')
   story.unknown(a, 0, nextOf('u1'))
   story.ok(a, [0, 900], { ...lockOf('u1', 'job'), waitMs: 1000 } as ReturnType<typeof lockOf>, {})
-  // The expected percentiles are not round, because latencies are kept in a histogram. Each percentile is the middle of
+  // One expected percentile is not round, because latencies are kept in a histogram. Each percentile is the top of
   // its bucket, but at most the largest measured latency.
   t.strictSame(latencies(story.calls), [
-    { kind: 'lock.acquire (wait)', count: 1, refused: 0, p50Ms: 899.0715, p99Ms: 899.0715, maxMs: 900 },
-    { kind: 'sequence.next', count: 3, refused: 1, p50Ms: 2.9995, p99Ms: 4, maxMs: 4 },
+    { kind: 'lock.acquire (wait)', count: 1, refused: 0, p50Ms: 900, p99Ms: 900, maxMs: 900 },
+    { kind: 'sequence.next', count: 3, refused: 1, p50Ms: 3.001, p99Ms: 4, maxMs: 4 },
   ])
 })
 
