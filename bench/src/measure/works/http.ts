@@ -18,10 +18,10 @@ export const httpLock: Work = {
     const names = { names: [`lock-${client.index}`] }
     return async () => {
       const sinceMs = meter.now()
-      await program.post('/v1/locks', names)
+      const { token } = await program.post('/v1/locks', names)
       meter.step(0, sinceMs)
       const heldMs = meter.now()
-      await program.post('/v1/locks/release', names)
+      await program.post('/v1/locks/release', { ...names, token })
       meter.step(1, heldMs)
       meter.operation(sinceMs)
     }
