@@ -107,7 +107,7 @@ export async function startMember(context: Context, folder: string): Promise<voi
 
 /** Makes the member of this folder read its node.yml again. Returns false if no running member was reached. */
 export async function reloadMember({ io }: Context, folder: string): Promise<boolean> {
-  if (hasSystemd(folder)) return succeeds(['systemctl', 'reload', 'tranca.service'])
+  if (hasSystemd(folder)) return succeeds(['systemctl', '--no-block', 'reload', 'tranca.service'])
   if (hasWindowsService(folder)) return succeeds(['sc', 'control', SERVICE_NAME, 'paramchange'])
   // The supervisor of a container passes the signal on to the member.
   const supervisor = folder === INSTALLED.config ? supervisorPid(io.env) : undefined
@@ -119,21 +119,6 @@ export async function reloadMember({ io }: Context, folder: string): Promise<boo
 function backgroundMember(folder: string): string[] {
   const user = folder === INSTALLED.config && process.getuid?.() === 0 ? ['--user', INSTALLED.user] : []
   return ['node', 'start', '--config', join(folder, 'node.yml'), ...user]
-}
-
-/**
- * Asks the member of this folder to read its configuration again. A member that does not run reads it at its start.
- * `tranca doctor` names a member that this request has missed.
- */
-export async function reloadMember(folder: string): Promise<void> {
-  if (hasSystemd(folder)) await succeeds(['systemctl', '--no-block', 'reload', 'tranca.service'])
-  else if (hasWindowsService(folder)) await succeeds(['sc', 'control', SERVICE_NAME, 'paramchange'])
-  else {
-    const start = ['node', 'start', '--config', join(folder, 'node.yml')]
-    // These are the command lines of `startMember` and of the container's supervisor.
-    const lines = [start, [...start, '--user', INSTALLED.user], [...start, '--wait-for-room']]
-    for (const pid of lines.flatMap((args) => processWith(args) ?? [])) process.kill(pid, 'SIGHUP')
-  }
 }
 
 /**

@@ -86,10 +86,11 @@ export function showInvitations({ out }: Context, invitations: readonly Invited[
  * gets the next generation.
  */
 async function membersWith(
-  { texts }: Context,
+  context: Context,
   admin: Admin,
   { folder, self, wanted }: { folder: string; self: number; wanted: readonly Wanted[] },
 ): Promise<{ members: Member[]; generations: Map<number, number> }> {
+  const { texts } = context
   const listed = await admin.request({ op: 'member.list' })
   const running = factsOf(await admin.statusOfAll())?.best.members.filter(({ alive }) => alive) ?? []
   const members: Member[] = listed.members.map(({ id, name, peer, client, ...rest }) => ({
@@ -132,7 +133,7 @@ async function membersWith(
       ),
     )
   }
-  if (members.length > known) await reloadMember(folder)
+  if (members.length > known) await reloadMember(context, folder)
   const generations = listed.members.flatMap(({ generation, id, starts }) =>
     generation === undefined || starts === 0 ? [] : [[id, generation + 1] as const],
   )
