@@ -434,6 +434,10 @@ await t.test('an answer to another request changes nothing', async (t) => {
       detail: { failure: 'badAnswer' },
     })
   }
+  network.onTheWay = () => ({ status: 400, body: '{"type":"invalid","status":400}' })
+  t.match(await erp.ask({ op: 'activation.refresh', dryRun: false, sendUsage: false }), {
+    detail: { failure: 'unreachable', reason: 'serviceFault' },
+  })
   t.equal(erp.validity.serial, serial)
 })
 

@@ -123,13 +123,15 @@ export async function askSuccessions(
 }
 
 /**
- * Returns the temporary problem that the vendor's service reports in an unsigned error response. Returns undefined for
+ * Returns the problem that the vendor's service reports in an unsigned error response. Returns undefined for
  * any other body, such as the error page of a proxy.
  */
 function problemOf(status: number, body: string): 'serviceFault' | 'tooManyAttempts' | undefined {
   try {
     const { type } = JSON.parse(body) as { type?: unknown }
     if (type === 'tooManyAttempts') return type
+    // The request has reached the service, which cannot use it. Only the vendor can say why.
+    if (status === 400 && type === 'invalid') return 'serviceFault'
     return status >= 500 && (type === 'signingUnavailable' || type === 'internal')
       ? 'serviceFault'
       : undefined
