@@ -1,10 +1,13 @@
 import { TEXT_BYTES_MAX } from '@tranca/license-key'
-import { type Check, FieldError, record, text } from '@tranca/license-key/shape'
+import { type Check, FieldError, oneOf, record, text } from '@tranca/license-key/shape'
 
 /** Shapes that questions of the pages share. */
 
 export const nothing = record<Record<never, string>>({}) as Check<Record<never, string>>
 export const line = text({ bytesMax: TEXT_BYTES_MAX })
+export const checkLanguage = oneOf(['pt-BR', 'en'])
+/** The days of usage that a page shows. */
+export const checkPeriod = oneOf(['30', '90', '365'])
 /** A reason or a message: some sentences, in one line. */
 export const sentence = text({ bytesMax: 2_000 })
 

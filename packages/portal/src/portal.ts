@@ -76,16 +76,24 @@ export async function startPortal(config: Config, log: Logger): Promise<PortalSe
   }
 }
 
-function postOf({ server, from, user, passwordFile }: NonNullable<Config['mail']>): Post {
+export function postOf({ server, from, user, passwordFile }: NonNullable<Config['mail']>): Post {
   const { hostname: host, port, protocol } = new URL(server)
   const secure = protocol === 'smtps:'
   const auth =
     user === undefined ? undefined : { user, pass: passwordFile === undefined ? '' : secretOf(passwordFile) }
-  // Between machines letters with links travel encrypted; a server on this machine may be plain.
-  const requireTLS = !secure && !['localhost', '127.0.0.1', '[::1]'].includes(host)
+  // Between machines letters with links travel encrypted; a server on this machine may be plain. Debian's servers offer
+  // STARTTLS with a self-signed certificate, which is no worse than plain.
+  const mayBePlain = !secure && ['localhost', '127.0.0.1', '[::1]'].includes(host)
+  const encryption = mayBePlain ? { tls: { rejectUnauthorized: false } } : { requireTLS: !secure }
   return {
     from,
-    transport: createTransport({ host, port: Number(port || (secure ? 465 : 25)), secure, requireTLS, auth }),
+    transport: createTransport({
+      host,
+      port: Number(port || (secure ? 465 : 25)),
+      secure,
+      auth,
+      ...encryption,
+    }),
   }
 }
 

@@ -193,9 +193,16 @@ async function makeSupervisor(
       { by: 'service', action: 'setDeskPerson', target: email, detail: { role: 'supervisor' } },
       service.now(),
     )
-    return sendLink(service, tx, email, 'invitation', {
-      by: service.settings.vendor,
-      customer: service.settings.vendor,
-    })
+    return sendLink(
+      service,
+      tx,
+      email,
+      'invitation',
+      {
+        by: service.settings.vendor,
+        customer: service.settings.vendor,
+      },
+      { customer: '' },
+    )
   })
 }

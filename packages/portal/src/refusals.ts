@@ -19,7 +19,7 @@ const statuses: Partial<Readonly<Record<RefusalType, number>>> = {
 
 /** A refusal as the pages get it: see `RefusalType`. */
 export function refusal(
-  type: Exclude<RefusalType, 'invalid'>,
+  type: Exclude<RefusalType, 'invalid' | 'internal'>,
   message: string,
   detail: Readonly<Record<string, unknown>> = {},
 ): HttpError {

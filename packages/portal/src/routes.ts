@@ -24,7 +24,13 @@ export type ReadRoutes = RoutesOf<Omit<Reads, 'me'>>
 /** Those that change the sign-in itself are answered by `server/account.ts`. */
 export type ActionRoutes = RoutesOf<Omit<Actions, AccountAction>>
 export type AccountAction =
-  'signIn' | 'signOut' | 'switchCompany' | 'confirmSecondFactor' | 'forgotPassword' | 'setPassword'
+  | 'signIn'
+  | 'signOut'
+  | 'switchCompany'
+  | 'confirmSecondFactor'
+  | 'forgotPassword'
+  | 'checkLink'
+  | 'setPassword'
 
 export type ListRoutes = {
   readonly [Name in keyof Lists]: ListRoute<Lists[Name]>
@@ -33,5 +39,10 @@ export type ListRoutes = {
 export interface ListRoute<Row> {
   readonly for: Access
   readonly listing: import('@tranca/web/server').Listing<Row>
-  readonly rows: (visit: Visit) => Promise<readonly Row[] | import('@tranca/web/server').Chunks<Row>>
+  /** True if the list takes the query `days`. */
+  readonly hasPeriod?: boolean
+  readonly rows: (
+    visit: Visit,
+    days?: number,
+  ) => Promise<readonly Row[] | import('@tranca/web/server').Chunks<Row>>
 }

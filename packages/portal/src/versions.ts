@@ -12,6 +12,7 @@ export function digestOf(values: unknown): string {
 
 /**
  * @param seen undefined: the caller writes over whatever is there
+ * @param now what is there now, for people; its names are those of the audit's details
  * @throws HttpError `changedMeanwhile`
  */
 export function mustBeAsSeen<T extends string | number>(
@@ -19,13 +20,16 @@ export function mustBeAsSeen<T extends string | number>(
   field: 'version' | 'seen',
   seen: T | undefined,
   present: T,
+  now: Readonly<Record<string, string | number | undefined>> = {},
 ): void {
   if (seen === undefined || seen === present) return
-  const detail = { field, value: String(seen), expected: String(present) }
-  throw refusal('changedMeanwhile', `somebody has changed ${what} meanwhile`, detail)
+  const facts = Object.entries(now).filter(([, value]) => value !== undefined)
+  const detail = { field, value: String(seen), expected: String(present), now: Object.fromEntries(facts) }
+  const shown = facts.length === 0 ? '' : `; now ${facts.map((fact) => fact.join(' ')).join(', ')}`
+  throw refusal('changedMeanwhile', `somebody has changed ${what} meanwhile${shown}`, detail)
 }
 
 /** Until the transaction ends, other writers of this subject wait. A row that does not exist yet cannot be locked. */
-export async function lockWriters(tx: Tx, subject: 'contracts' | 'catalog' | 'desk'): Promise<void> {
+export async function lockWriters(tx: Tx, subject: 'contracts' | 'desk'): Promise<void> {
   await sql`select pg_advisory_xact_lock(hashtext(${subject}))`.execute(tx)
 }

@@ -90,7 +90,9 @@ await t.test(
     hands.nowMs += 60_000
     const desk = await hands.person('renata@vendor.example', { desk: 'reader' })
     const linesOf = async (list: string, query: string) =>
-      String(await (list === 'usage' ? ana : desk).fetch(`list/${list}?format=csv${query}`)).split(/\r?\n/)
+      String(
+        await (['usage', 'demand'].includes(list) ? ana : desk).fetch(`list/${list}?format=csv${query}`),
+      ).split(/\r?\n/)
     for (const [list, { listing }] of Object.entries(lists)) {
       const [head = '', ...lines] = await linesOf(list, '&language=en')
       const titles = head.replace('\uFEFF', '').split(',')
@@ -103,7 +105,7 @@ await t.test(
     }
     t.match(
       (await linesOf('deskInstallations', '&language=pt-BR')).join(),
-      /;produção;ativa;.*Full user: 23; Light user: 2/,
+      / \(TR-[\w-]+\);ativa;[^;]+;produção;/,
     )
     t.match((await linesOf('customers', ''))[0], /name;taxIds;salesman/)
   },

@@ -144,3 +144,70 @@ t.test('the desk sees the link of an invitation only if no mail brings it', asyn
   await t.rejects(clerk.do('passOnLink', { email: 'sara@vendor.example' }), { code: 'denied' })
   t.ok((await supervisor.do('passOnLink', { email: 'sara@vendor.example' })).link)
 })
+
+t.test('a mail server that comes late gets only the e-mails that are still due', async (t) => {
+  const { db } = service.store
+  await db.deleteFrom('mails').execute()
+  let admin = await customer(hands, 'late')
+  const made = await admin.do('createInstallation', {
+    contract: 'late-1',
+    alias: 'Matriz',
+    type: 'production',
+  })
+  await new TestCluster(hands, 'late', made.id).activate(made.code)
+  const supervisor = await hands.person('sol@vendor.example', { desk: 'supervisor' })
+  const texts = [{ language: 'pt-BR', text: 'Termos', mandatory: [], optional: [] }]
+  const { eula } = await supervisor.do('publishEula', { version: '1', fromMs: hands.nowMs, texts })
+  await admin.do('acceptEula', { eula, choices: {} })
+  await admin.do('emergency', { installation: made.id, reason: 'long ago' })
+  hands.nowMs += 8 * DAY_MS
+  admin = await hands.person('admin@late.example')
+  const desk = await hands.person('sol@vendor.example', { desk: 'supervisor' })
+  for (const name of ['used', 'withdrawn', 'open']) {
+    await admin.do('invite', { email: `${name}@late.example`, name, role: 'reader' })
+  }
+  const used = await db
+    .selectFrom('mails')
+    .select('data')
+    .where('recipient', '=', 'used@late.example')
+    .executeTakeFirstOrThrow()
+  const token = new URL(used.data.link!).searchParams.get('token')!
+  await t.resolves(desk.do('checkLink', { token }))
+  await desk.do('setPassword', { token, password: 'outra senha comprida' })
+  await t.rejects(desk.do('checkLink', { token }), { code: 'unknown', field: 'token' })
+  await admin.do('removePerson', { email: 'withdrawn@late.example' })
+  // This person stays with another customer, and so keeps the account.
+  await db
+    .insertInto('members')
+    .values({ email: 'admin@acme.example', customer: 'late', role: 'technical' })
+    .execute()
+  await admin.do('emergency', { installation: made.id, reason: 'today' })
+  await admin.do('removePerson', { email: 'admin@acme.example' })
+  await desk.do('setDeskPerson', { email: 'new@vendor.example', name: 'New', role: 'clerk' })
+  await desk.do('setDeskPerson', { email: 'gone@vendor.example', name: 'Gone', role: 'clerk' })
+  await desk.do('setDeskPerson', { email: 'gone@vendor.example', name: 'Gone', role: 'none' })
+
+  const sent: string[] = []
+  const sendMail = async ({ to }: { to: string }) => void sent.push(to)
+  await sendMails(service, { transport: { sendMail } as never, from: 'licenses@vendor.example' })
+  const mails = await db.selectFrom('mails').selectAll().orderBy('id').execute()
+  t.strictSame(mails.map(({ recipient, template, state }) => `${recipient} ${template} ${state}`).sort(), [
+    'admin@acme.example emergency outdated',
+    'admin@late.example emergency outdated',
+    'admin@late.example emergency sent',
+    'admin@late.example eula sent',
+    'gone@vendor.example invitation outdated',
+    'new@vendor.example invitation sent',
+    'open@late.example invitation sent',
+    'used@late.example invitation outdated',
+    'withdrawn@late.example invitation outdated',
+  ])
+  t.strictSame(
+    sent,
+    mails.flatMap(({ recipient, state }) => (state === 'sent' ? [recipient] : [])),
+  )
+  t.strictSame(
+    mails.filter(({ data }) => 'link' in data),
+    [],
+  )
+})

@@ -252,6 +252,30 @@ await t.test('the whole contract follows each change, until somebody distributes
   t.equal(await renewed(moved), 28)
 })
 
+await t.test(
+  'a whole contract that shrinks takes from production and development in proportion',
+  async (t) => {
+    const acme = await Customer.open('divided', desk)
+    const { contract, admin } = acme
+    const change = (units: number) => desk.do('importContracts', { contracts: [acme.terms(units)] })
+    await change(25)
+    const { id: installation } = await admin.do('createInstallation', {
+      contract,
+      alias: 'Matriz',
+      type: 'shared',
+    })
+    const cells = [{ installation, use: 'development' as const, product: 10, units: 4 }]
+    const { version } = await admin.ask('licenses', {})
+    await admin.do('distribute', { contract, version, cells, wholeContractTo: installation })
+    const shares = []
+    for (const units of [25, 3, 12, 25, 30]) {
+      await change(units)
+      shares.push((await admin.ask('licenses', {})).rows[0]!.units.join(' and '))
+    }
+    t.strictSame(shares, ['21 and 4', '3 and 0', '10 and 2', '21 and 4', '26 and 4'])
+  },
+)
+
 await t.test('units that are not distributed are named in the preview, a mail and the answer', async (t) => {
   const acme = await Customer.open('byhand', desk)
   const head = await acme.activate('Matriz', 20)

@@ -76,6 +76,39 @@ await t.test('the size of the company is stored only with consent', async (t) =>
   t.equal(await stored(), undefined, 'the answer to newer terms withdraws it')
 })
 
+await t.test(
+  'the copy has the text that was accepted, and a repeated answer gets no second copy',
+  async (t) => {
+    hands.nowMs += 1_000
+    const texts = [
+      { language: 'pt-BR', text: 'Os termos.', mandatory: ['Um dever.'], optional: [] },
+      {
+        language: 'en',
+        text: 'The terms.',
+        mandatory: ['A duty.'],
+        optional: [{ id: 'news', text: 'Send news.' }],
+      },
+    ]
+    const { eula } = await desk.do('publishEula', { version: 'both', fromMs: hands.nowMs, texts })
+    const { db } = hands.service.store
+    await db.deleteFrom('mails').execute()
+    const { version } = await ana.ask('eula', { language: 'en' })
+    const answer = { eula, version: version!, language: 'en', choices: { news: true } } as const
+    await Promise.all([ana.do('acceptEula', answer), ana.do('acceptEula', answer)])
+    await ana.do('acceptEula', { eula, choices: {} })
+    const mails = await db.selectFrom('mails').selectAll().orderBy('id').execute()
+    t.strictSame(
+      mails.map(({ language, data }) => [language, data.text, data.choices]),
+      [
+        ['en', 'The terms.\n\nA duty.', 'Send news.'],
+        ['pt-BR', 'Os termos.\n\nUm dever.', '-'],
+      ],
+    )
+    await publish('newer', true)
+    await t.rejects(ana.do('acceptEula', answer), { code: 'changedMeanwhile', now: { version: 'newer' } })
+  },
+)
+
 await t.test('features of one product are shown apart', async (t) => {
   const use = (hours: number, peak: number) => ({ unitMs: hours * 3_600_000, checkouts: 10, peak, denied: 1 })
   const day = (back: number) => new Date(hands.nowMs - back * DAY_MS).toISOString().slice(0, 10)

@@ -242,6 +242,8 @@ export interface PortalPerson {
   readonly state: 'invited' | 'active'
   readonly lastSignInMs?: number
   readonly secondFactor: boolean
+  /** Tells this second factor from a later one. `resetSecondFactor` names it as `seen`. */
+  readonly factor?: string
 }
 
 export interface UsageRow {
@@ -363,6 +365,9 @@ export interface History {
 
 type Nothing = Record<never, string>
 
+/** An installation, and the `revision` of the read that showed it. */
+type SeenInstallation = { readonly installation: string; readonly seen?: string }
+
 export interface CustomerReads {
   readonly eula: { readonly question: { readonly language?: Language }; readonly answer: EulaState }
   /** Without `contract`: the first one of the company. */
@@ -373,7 +378,14 @@ export interface CustomerReads {
   }
   readonly installation: {
     readonly question: { readonly installation: string }
-    readonly answer: Installation & { readonly history: readonly History[]; readonly loss: Loss }
+    readonly answer: Installation & {
+      /** An action on the installation names it as `seen`. */
+      readonly revision: string
+      readonly history: readonly History[]
+      readonly loss: Loss
+      /** For how many days the vendor has its usage. `deleteUsage` names this number as `seen`. */
+      readonly usageDays: number
+    }
   }
   readonly people: {
     readonly question: Nothing
@@ -409,18 +421,19 @@ export interface CustomerReads {
 }
 
 export interface CustomerActions {
-  /** `choices`: the optional lines by id. */
+  /** `choices`: the optional lines by id. `language`: as in the read `eula` that showed the text; the copy has that text. */
   readonly acceptEula: {
     readonly question: {
       readonly eula: string
       readonly choices: Readonly<Record<string, boolean>>
       readonly employees?: number
       readonly version?: string
+      readonly language?: Language
     }
     readonly answer: EulaState
   }
   readonly declineEula: {
-    readonly question: { readonly eula: string; readonly version?: string }
+    readonly question: { readonly eula: string; readonly version?: string; readonly language?: Language }
     readonly answer: EulaState
   }
   /** Only the cells that change. `preview` answers the same and changes nothing. */
@@ -459,24 +472,24 @@ export interface CustomerActions {
     readonly answer: NewInstallation
   }
   /** A new one-time code for an id that was not activated yet. */
-  readonly newCode: { readonly question: { readonly installation: string }; readonly answer: NewInstallation }
+  readonly newCode: { readonly question: SeenInstallation; readonly answer: NewInstallation }
   readonly renameInstallation: {
     readonly question: { readonly installation: string; readonly alias: string; readonly seen?: string }
     readonly answer: Installation
   }
   /** Blocks the id permanently, and makes a new one with the same units: see `Loss`. */
   readonly moveInstallation: {
-    readonly question: { readonly installation: string }
+    readonly question: SeenInstallation
     readonly answer: NewInstallation
   }
   /** Gives the units of an installation back, see `Loss`; its id is blocked permanently. */
   readonly releaseInstallation: {
-    readonly question: { readonly installation: string }
+    readonly question: SeenInstallation
     readonly answer: Installation
   }
   /** The other cluster is refused from now on. */
   readonly resolveDuplicate: {
-    readonly question: { readonly installation: string; readonly keep: string }
+    readonly question: SeenInstallation & { readonly keep: string }
     readonly answer: Installation
   }
   readonly emergency: {
@@ -493,7 +506,10 @@ export interface CustomerActions {
     readonly answer: KeyDownload
   }
   /** Removes the usage that the vendor has of an installation. */
-  readonly deleteUsage: { readonly question: { readonly installation: string }; readonly answer: undefined }
+  readonly deleteUsage: {
+    readonly question: { readonly installation: string; readonly seen?: number }
+    readonly answer: undefined
+  }
   readonly invite: {
     readonly question: {
       readonly email: string
@@ -533,6 +549,8 @@ export interface CustomerActions {
 }
 
 export interface CustomerLists {
-  /** Filters `product`, `installation`, `day`. */
+  /** Filters `product`, `installation`, `day`. The query `days` is 30, 90 (default) or 365. */
   readonly usage: UsageRow
+  /** The products of the read `demand`, with the same query `days`. */
+  readonly demand: Demand
 }

@@ -73,6 +73,7 @@ export interface SplitKey extends KeyDownload {
 }
 
 export type CaseKind =
+  | 'refreshFailed'
   | 'duplicate'
   | 'stillRunning'
   | 'heldUnits'
@@ -100,6 +101,8 @@ export interface Case {
   readonly sinceMs: number
   /** Who works on it. */
   readonly with?: string
+  /** Goes back with `closeCase`, as `seen`. */
+  readonly revision: string
 }
 
 export interface HardlockRow {
@@ -116,7 +119,8 @@ export interface MailRow {
   readonly id: number
   readonly to: string
   readonly template: string
-  readonly state: 'waiting' | 'sent' | 'failed'
+  /** `outdated`: it was no longer due when a mail server could take it. */
+  readonly state: 'waiting' | 'sent' | 'failed' | 'outdated'
   readonly tries: number
   readonly error?: string
   /**
@@ -138,6 +142,8 @@ export interface AuditRow {
 }
 
 export interface CustomerCase extends CustomerRow {
+  /** Goes back with `mergeCustomers`. */
+  readonly revision: string
   readonly companies: readonly { readonly taxId: string; readonly name: string }[]
   /** The size of the company, if the customer has agreed to tell it. */
   readonly employees?: number
@@ -199,6 +205,18 @@ export interface CatalogState {
   readonly by: string
   readonly products: number
   readonly features: number
+}
+
+/**
+ * A contract that would get no keys under a new catalog:
+ * - `removed`: the catalog lacks its product;
+ * - `nature`: the product's new nature does not fit the contract's quantity or limits;
+ * - `size`: the key would be too large for a cluster.
+ */
+export interface StoppedContract {
+  readonly contract: string
+  readonly cause: 'removed' | 'nature' | 'size'
+  readonly product?: number
 }
 
 export interface DeskEula {
@@ -265,7 +283,11 @@ export interface DeskReads {
   }
   readonly eulas: {
     readonly question: Nothing
-    readonly answer: { readonly eulas: readonly DeskEula[]; readonly pending: readonly CustomerRow[] }
+    readonly answer: {
+      readonly eulas: readonly DeskEula[]
+      readonly customers: number
+      readonly pending: readonly CustomerRow[]
+    }
   }
   readonly keys: {
     readonly question: Nothing
@@ -288,6 +310,8 @@ export interface DeskReads {
         readonly role: DeskRole
         /** True until the person has chosen a password. */
         readonly isInvited?: boolean
+        /** Tells this second factor from a later one; absent: the person has none. */
+        readonly factor?: string
       }[]
     }
   }
@@ -308,9 +332,13 @@ export interface DeskActions {
     }
     readonly answer: CustomerRow
   }
-  /** Everything of `from` goes to `into`. */
+  /** Everything of `from` goes to `into`. `seen` has the `revision` of both. */
   readonly mergeCustomers: {
-    readonly question: { readonly from: string; readonly into: string }
+    readonly question: {
+      readonly from: string
+      readonly into: string
+      readonly seen?: { readonly from: string; readonly into: string }
+    }
     readonly answer: CustomerRow
   }
   /** By telephone: `proof` says how the caller was recognized. */
@@ -323,7 +351,7 @@ export interface DeskActions {
     }
     readonly answer: PortalPerson
   }
-  /** For somebody who has left a customer; also for its last administrator. `proof` says who asked. */
+  /** For somebody who has left a customer; only a program removes its last administrator. `proof` says who asked. */
   readonly removeCustomerPerson: {
     readonly question: {
       readonly customer: string
@@ -412,9 +440,10 @@ export interface DeskActions {
     readonly answer: undefined
   }
   readonly closeCase: {
-    readonly question: { readonly id: string; readonly answer: string }
+    readonly question: { readonly id: string; readonly answer: string; readonly seen?: string }
     readonly answer: undefined
   }
+  /** A catalog that would stop refreshes is `invalid`. The refusal has their `count`, and the first 100 `contracts`. */
   readonly publishCatalog: {
     /** `version`: of the catalog in force; 0: the sample. */
     readonly question: { readonly text: string; readonly preview?: boolean; readonly version?: number }
@@ -460,6 +489,7 @@ export interface DeskActions {
       /** The `rival` that stays. */
       readonly keep: string
       readonly reason: string
+      readonly seen?: string
     }
     readonly answer: DeskInstallation
   }
@@ -479,7 +509,7 @@ export interface DeskActions {
   }
   /** For somebody who has lost the telephone: all sign-ins end, and the next one sets up a new second factor. */
   readonly resetSecondFactor: {
-    readonly question: { readonly email: string; readonly proof: string }
+    readonly question: { readonly email: string; readonly proof: string; readonly seen?: string }
     readonly answer: undefined
   }
   readonly setDeskPerson: {

@@ -12,7 +12,8 @@
  * `company`. Without them, it is about the company of the last `switchCompany`.
  *
  * An action that writes over something takes the `version` of the read or preview that showed it, or the value that was `seen`. If that
- * has changed since, it is refused with `changedMeanwhile`. Without the field, nothing is compared.
+ * has changed since, it is refused with `changedMeanwhile`, whose field `now` says what is there. Without the field, nothing
+ * is compared.
  *
  * Refusals are problem documents (RFC 9457). Their `type` is one of `RefusalType`; `field`, `value` and `expected` say what is
  * wrong. Times are epoch milliseconds, days are `YYYY-MM-DD`. This file holds types only.
@@ -92,3 +93,5 @@ export type RefusalType =
   | 'tooManyAttempts'
   /** 503: the process that signs keys does not answer. */
   | 'signingUnavailable'
+  /** 500: a fault of the service; its log has the cause. */
+  | 'internal'

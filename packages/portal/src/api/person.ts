@@ -95,6 +95,8 @@ export interface PersonActions {
     /** `lacksMail`: the service has no mail server, so the e-mail stays in the queue. */
     readonly answer: { readonly lacksMail?: boolean }
   }
+  /** Refuses the token of a link that was used or is too old, as `setPassword` would. It changes nothing. */
+  readonly checkLink: { readonly question: { readonly token: string }; readonly answer: undefined }
   /** With the token of the link `/portal/password?token=...`, from an invitation or after `forgotPassword`. */
   readonly setPassword: {
     readonly question: { readonly token: string; readonly password: string }

@@ -29,6 +29,6 @@ export async function endingContracts({ store, now }: Service, customer?: string
     .orderBy('contracts.id')
     .execute()
   return rows
-    .map(({ utcOffsetMinutes, ...row }) => ({ ...row, days: daysUntil(row.until, utcOffsetMinutes, nowMs) }))
+    .map((row) => ({ ...row, days: daysUntil(row.until, row.utcOffsetMinutes, nowMs) }))
     .filter(({ days }) => days <= CONTRACT_WARN_DAYS)
 }

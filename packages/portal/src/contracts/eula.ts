@@ -1,21 +1,15 @@
-import {
-  id as anyId,
-  boolean,
-  integer,
-  mapOf,
-  oneOf,
-  optional,
-  record as shape,
-} from '@tranca/license-key/shape'
+import { isDeepStrictEqual } from 'node:util'
+import { id as anyId, boolean, integer, mapOf, optional, record as shape } from '@tranca/license-key/shape'
 import type { EulaState, Language, Question } from '../api/index.ts'
 import { record } from '../audit.ts'
-import { line } from '../checks.ts'
+import { checkLanguage, line } from '../checks.ts'
 import { write } from '../mail/tell.ts'
 import { lockPeople } from '../people/members.ts'
 import { invalid, refusal, unknown } from '../refusals.ts'
 import type { ActionRoutes, ReadRoutes } from '../routes.ts'
 import { companyOf, type Visit } from '../server/visit.ts'
 import { type Db, json } from '../store/store.ts'
+import type { EulaText } from '../store/tables.ts'
 import { textsOf } from '../texts/index.ts'
 import { digestOf, mustBeAsSeen } from '../versions.ts'
 import { COMPANY_SIZE, EMPLOYEES_MAX, optionalLines } from './company-size.ts'
@@ -27,7 +21,7 @@ const CHOICES_MAX = 32
 export const eulaReads: Pick<ReadRoutes, 'eula'> = {
   eula: {
     for: 'reader',
-    check: shape<{ language?: Language }>({ language: optional(oneOf(['pt-BR', 'en'])) }),
+    check: shape<{ language?: Language }>({ language: optional(checkLanguage) }),
     answer: (visit, { language = visit.person.language }) => eulaStateOf(visit, language),
   },
 }
@@ -40,12 +34,17 @@ export const eulaActions: Pick<ActionRoutes, 'acceptEula' | 'declineEula'> = {
       choices: mapOf(boolean, { max: CHOICES_MAX }),
       employees: optional(integer({ min: 1, max: EMPLOYEES_MAX })),
       version: optional(line),
+      language: optional(checkLanguage),
     }),
     answer: (visit, question) => answerEula(visit, true, question),
   },
   declineEula: {
     for: 'administrator',
-    check: shape<Question<'declineEula'>>({ eula: anyId, version: optional(line) }),
+    check: shape<Question<'declineEula'>>({
+      eula: anyId,
+      version: optional(line),
+      language: optional(checkLanguage),
+    }),
     answer: (visit, question) => answerEula(visit, false, { ...question, choices: {} }),
   },
 }
@@ -108,6 +107,11 @@ export async function employeesOf(db: Db, customer: string): Promise<number | un
   return declared?.employees ?? undefined
 }
 
+/** The text that the page shows to a reader of this language, and that the copy by e-mail repeats. */
+function textIn(texts: readonly EulaText[], language: Language): EulaText {
+  return texts.find((one) => one.language === language) ?? texts[0]!
+}
+
 async function answerVersion(db: Db, eula: string, customer: string): Promise<string> {
   const answer = await db
     .selectFrom('acceptances')
@@ -135,11 +139,7 @@ async function eulaStateOf(visit: Visit, language: Language): Promise<EulaState>
   }
   const eula = await currentEula(db, service.now())
   if (eula === undefined || company === undefined) return state
-  const {
-    text,
-    mandatory,
-    optional: lines,
-  } = eula.texts.find((one) => one.language === language) ?? eula.texts[0]!
+  const { text, mandatory, optional: lines } = textIn(eula.texts, language)
   const version = await answerVersion(db, eula.id, customer)
   const acceptance = await db
     .selectFrom('acceptances')
@@ -162,7 +162,7 @@ async function eulaStateOf(visit: Visit, language: Language): Promise<EulaState>
 async function answerEula(
   visit: Visit,
   accepted: boolean,
-  { eula: id, choices, employees, version }: Question<'acceptEula'>,
+  { eula: id, choices, employees, version, language = visit.person.language }: Question<'acceptEula'>,
 ): Promise<EulaState> {
   const { service, email, address, agent, person } = visit
   const { store, now } = service
@@ -172,9 +172,11 @@ async function answerEula(
     throw refusal('noContract', 'only the company of the contract accepts its terms', detail)
   }
   const eula = await currentEula(store.db, now())
-  if (eula?.id !== id) throw unknown('eula', id)
-  const text = eula.texts.find(({ language }) => language === person.language) ?? eula.texts[0]!
-  const lines = optionalLines(text.optional, textsOf(person.language).companySize.consent)
+  const answered = await store.db.selectFrom('eulas').select('id').where('id', '=', id).executeTakeFirst()
+  if (eula === undefined || answered === undefined) throw unknown('eula', id)
+  mustBeAsSeen('the terms', 'seen', id, eula.id, { version: eula.version })
+  const text = textIn(eula.texts, language)
+  const lines = optionalLines(text.optional, textsOf(language).companySize.consent)
   const known = new Set(lines.map((line) => line.id))
   for (const choice of Object.keys(choices)) if (!known.has(choice)) throw unknown('choice', choice)
   if (employees !== undefined && choices[COMPANY_SIZE] !== true) {
@@ -182,28 +184,32 @@ async function answerEula(
   }
   await store.change(async (tx) => {
     await lockPeople(tx, customer)
-    mustBeAsSeen('the answer to the terms', 'version', version, await answerVersion(tx, id, customer))
+    const given = { email, accepted, choices, employees: employees ?? null, language: text.language }
+    const stored = await tx
+      .selectFrom('acceptances')
+      .select(['email', 'accepted', 'choices', 'employees', 'language'])
+      .where('eula', '=', id)
+      .where('customer', '=', customer)
+      .executeTakeFirst()
+    // The same person sends the same answer again, as with a double click: it needs no second record or copy.
+    if (isDeepStrictEqual(stored, given)) return
+    mustBeAsSeen('the answer to the terms', 'version', version, await answerVersion(tx, id, customer), {
+      email: stored?.email,
+    })
     // Only the last answer has the number, and neither audit nor e-mail: withdrawn consent leaves nothing behind.
     await tx.updateTable('acceptances').set({ employees: null }).where('customer', '=', customer).execute()
-    const acceptance = {
-      email,
-      atMs: now(),
-      accepted,
-      address,
-      agent,
-      choices: json(choices),
-      employees: employees ?? null,
-    }
+    const acceptance = { ...given, atMs: now(), address, agent, choices: json(choices) }
     await tx
       .insertInto('acceptances')
       .values({ eula: id, customer, ...acceptance })
       .onConflict((conflict) => conflict.columns(['eula', 'customer']).doUpdateSet(acceptance))
       .execute()
     const action = accepted ? 'acceptEula' : 'declineEula'
-    await record(tx, { by: email, action, customer, target: id, detail: { choices, address } }, now())
+    const detail = { choices, address, language: text.language }
+    await record(tx, { by: email, action, customer, target: id, detail }, now())
     if (!accepted) return
     const chosen = lines.filter((line) => choices[line.id]).map((line) => line.text)
-    await write(service, tx, { email, language: person.language }, 'eula', {
+    await write(service, tx, { email, language }, 'eula', {
       name: person.name,
       customer: customerName,
       version: eula.version,
@@ -212,5 +218,5 @@ async function answerEula(
       text: [text.text, ...text.mandatory].join('\n\n'),
     })
   })
-  return eulaStateOf(visit, person.language)
+  return eulaStateOf(visit, language)
 }

@@ -1,10 +1,12 @@
 import { createHash } from 'node:crypto'
 import { id as anyId, oneOf, record as shape } from '@tranca/license-key/shape'
+import { sql } from 'kysely'
 import type { OwnRequest } from '../api/index.ts'
 import { record } from '../audit.ts'
 import { file, line, nothing, sentence } from '../checks.ts'
 import { lockInstallation } from '../installations/authorize.ts'
 import { hardlocksOf, writeCloneTerm } from '../installations/hardlock.ts'
+import { lockPeople } from '../people/members.ts'
 import { invalid, unknown } from '../refusals.ts'
 import type { ActionRoutes, ReadRoutes } from '../routes.ts'
 import { companyOf, type Visit } from '../server/visit.ts'
@@ -12,6 +14,8 @@ import { total, withEarlier } from '../store/earlier.ts'
 import { json } from '../store/store.ts'
 
 const requestsMax = 200
+/** Within this time, the same request of the same person is a repetition, and is not filed again. */
+const REPEAT_MS = 60_000
 /** Characters of a signed term in base64: a scanned page. */
 export const termFileMax = 7_000_000
 
@@ -109,6 +113,15 @@ async function send(visit: Visit, { kind, text, detail, file: bytes }: Sent): Pr
   const { service, email } = visit
   const { customer } = companyOf(visit)
   const id = await service.store.change(async (tx) => {
+    await lockPeople(tx, customer)
+    const repeated = await tx
+      .selectFrom('requests')
+      .select('id')
+      .where((e) => e.and({ customer, kind, text, sentBy: email, state: 'open' }))
+      .where(sql<boolean>`detail = ${json(detail)}::jsonb`)
+      .where('atMs', '>', service.now() - REPEAT_MS)
+      .executeTakeFirst()
+    if (repeated !== undefined) return repeated.id
     const row = { customer, kind, text, sentBy: email, atMs: service.now(), state: 'open' as const }
     const added = await tx
       .insertInto('requests')

@@ -51,7 +51,8 @@ export async function endWholeContract(tx: Tx, contract: string): Promise<void> 
 /**
  * Recalculates how many license units `holder` has after a change of the contract. `holder` is the installation that
  * automatically gets all units. If its type is `shared` (both production and development), its development units stay
- * unchanged, and only its production units change.
+ * unchanged, and only its production units change. But if the contract has become smaller than such a division between
+ * production and development, the division stays stored, and `sharesOf` shrinks both parts in proportion.
  */
 export async function followContract(
   tx: Tx,
@@ -67,6 +68,7 @@ export async function followContract(
     const distributed = sumOf(
       installations.map((one) => (one.role === 'counted' ? unitsOf(one, product) : 0)),
     )
+    if (quantity < distributed && unitsOf(holder, product) > before) continue
     const units = Math.max(0, before + quantity - distributed)
     if (units === before) continue
     await tx

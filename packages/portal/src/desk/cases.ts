@@ -1,4 +1,4 @@
-import { dayOf } from '@tranca/license-key'
+import { addDays, dayOf, dayStartMs } from '@tranca/license-key'
 import { optional, record as shape } from '@tranca/license-key/shape'
 import { CONTRACT_WARN_DAYS, remedyFor } from '@tranca/vendor/internal'
 import type { Case, CaseKind, Question } from '../api/index.ts'
@@ -7,13 +7,13 @@ import { line, sentence } from '../checks.ts'
 import { endingContracts } from '../contracts/ends.ts'
 import { sharesByInstallation } from '../contracts/shares.ts'
 import { type Shown, showInstallations } from '../installations/show.ts'
-import { daysUntil } from '../installations/state.ts'
+import { daysUntil, type InstallationRow } from '../installations/state.ts'
 import { installationsWithUnknownKeys } from '../installations/unknown-keys.ts'
 import { unknown } from '../refusals.ts'
 import type { ActionRoutes } from '../routes.ts'
 import type { Visit } from '../server/visit.ts'
 import type { Service } from '../service.ts'
-import { lockWriters, mustBeAsSeen } from '../versions.ts'
+import { digestOf, lockWriters, mustBeAsSeen } from '../versions.ts'
 
 const DAY_MS = 86_400_000
 const PEAK_PERCENT = 95
@@ -29,18 +29,31 @@ const STRANGER_DAYS = 3
  * `facts` by kind: `duplicate` first, second; `stillRunning` cluster, until; `heldUnits` cluster, units, until; `restored`
  * see `restoredCases`; `refusedActivation` cause, cluster; `notInstalled` days; `expiring` days; `noContact` days, cause;
  * `emergency` reason, number; `peak` percent; `mailFailed` to, error; `request` kind, text;
- * `contractEnding` contract, until, days, salesman.
+ * `contractEnding` contract, until, days, salesman; `refreshFailed` contract, error.
  */
 export async function casesOf(service: Service): Promise<readonly Case[]> {
   const { db } = service.store
   const nowMs = service.now()
-  const [installations, peaks, emergencies, mails, requests, taken] = await Promise.all([
+  const [installations, peaks, emergencies, troubled, mails, requests, taken] = await Promise.all([
     showInstallations(db, nowMs),
     peaksOf(service),
     db
       .selectFrom('emergencies')
       .selectAll()
+      .select((e) =>
+        e
+          .selectFrom('audit')
+          .select((line) => line.fn.max('atMs').as('atMs'))
+          .whereRef('target', '=', 'emergencies.installation')
+          .where('action', '=', 'emergency')
+          .as('issuedMs'),
+      )
       .where('day', '>=', dayOf(nowMs - DAY_MS, 0))
+      .execute(),
+    db
+      .selectFrom('installations')
+      .select(['id', 'refusal', 'releasedMs'])
+      .where((e) => e.or([e('refusal', 'is not', null), e('releasedMs', 'is not', null)]))
       .execute(),
     db.selectFrom('mails').selectAll().where('state', '=', 'failed').execute(),
     db
@@ -52,11 +65,16 @@ export async function casesOf(service: Service): Promise<readonly Case[]> {
     db.selectFrom('cases').selectAll().execute(),
   ])
   const byId = new Map(installations.map((one) => [one.id, one]))
-  const cases: Case[] = installations.flatMap((one) => installationCases(one, peaks.get(one.id), nowMs))
-  for (const { installation, day, number, reason } of emergencies) {
+  const troubles = new Map(troubled.map((one) => [one.id, one]))
+  const cases: Found[] = installations.flatMap((one) =>
+    installationCases(one, { ...troubles.get(one.id), peak: peaks.get(one.id) }, nowMs),
+  )
+  for (const { installation, day, number, reason, issuedMs } of emergencies) {
     const of = byId.get(installation)
     if (of === undefined || day !== dayOf(nowMs, of.utcOffsetMinutes)) continue
-    cases.push(caseOf('emergency', of, { number, reason }, nowMs, day))
+    // The audit has no line for a key that came from a register.
+    const sinceMs = Math.max(issuedMs ?? 0, dayStartMs(day, of.utcOffsetMinutes))
+    cases.push(caseOf('emergency', of, { number, reason }, sinceMs, day))
   }
   for (const { id, recipient, error, atMs } of mails) {
     const facts = { to: recipient, error }
@@ -72,9 +90,9 @@ export async function casesOf(service: Service): Promise<readonly Case[]> {
   for (const { id, kind, text, atMs, ...of } of requests) {
     cases.push({ id: `request ${id}`, kind: 'request', ...of, facts: { kind, text }, sinceMs: atMs })
   }
-  for (const { customer, customerName, ...facts } of await endingContracts(service)) {
+  for (const { customer, customerName, utcOffsetMinutes, ...facts } of await endingContracts(service)) {
     const id = `contractEnding ${facts.contract} ${facts.until}`
-    const sinceMs = nowMs - (CONTRACT_WARN_DAYS - facts.days) * DAY_MS
+    const sinceMs = dayStartMs(addDays(facts.until, 1 - CONTRACT_WARN_DAYS), utcOffsetMinutes)
     cases.push({ id, kind: 'contractEnding', customer, customerName, facts, sinceMs })
   }
   cases.push(...(await restoredCases(service)))
@@ -82,21 +100,35 @@ export async function casesOf(service: Service): Promise<readonly Case[]> {
   return cases.flatMap((one) => {
     const own = known.get(one.id)
     if (own !== undefined && own.closedMs !== null) return []
-    return [{ ...one, ...(own && { with: own.takenBy }) }]
+    return [{ ...one, ...(own && { with: own.takenBy }), revision: digestOf([one.facts, own?.takenBy]) }]
   })
 }
 
-function installationCases(one: Shown, peak: number | undefined, nowMs: number): readonly Case[] {
+type Found = Omit<Case, 'with' | 'revision'>
+
+/** What the cases of an installation need besides what the pages show of it. */
+interface Troubles extends Partial<Pick<InstallationRow, 'refusal' | 'releasedMs'>> {
+  readonly peak: Peak | undefined
+}
+
+function installationCases(
+  one: Shown,
+  { peak, refusal, releasedMs }: Troubles,
+  nowMs: number,
+): readonly Found[] {
   const { state, lastRefusal, validUntil, lastRefreshMs, rivals, missedSinceMs } = one
   if (state === 'revoked') return []
-  if (state === 'released') return goneCases(one, nowMs)
-  const cases: Case[] = []
+  if (state === 'released') return goneCases(one, releasedMs ?? nowMs, nowMs)
+  const cases: Found[] = []
   if (state === 'duplicate' && rivals !== undefined) {
     const [first, second] = rivals
     const facts = { first: first!.cluster, second: second!.cluster }
     cases.push(caseOf('duplicate', one, facts, second!.lastContactMs))
   }
-  if (
+  if (refusal?.fault !== undefined) {
+    const { error, sinceMs } = refusal.fault
+    cases.push(caseOf('refreshFailed', one, { contract: one.contract, error }, sinceMs, String(sinceMs)))
+  } else if (
     lastRefusal !== undefined &&
     nowMs - lastRefusal.atMs < REFUSED_DAYS * DAY_MS &&
     state !== 'duplicate'
@@ -110,20 +142,23 @@ function installationCases(one: Shown, peak: number | undefined, nowMs: number):
   const days = validUntil === undefined ? undefined : daysUntil(validUntil, one.utcOffsetMinutes, nowMs)
   const helpsToRefresh = validUntil !== undefined && remedyFor(validUntil, one.contractUntil) === 'refresh'
   if (days !== undefined && days <= EXPIRING_DAYS && helpsToRefresh) {
-    cases.push(caseOf('expiring', one, { days }, nowMs - (EXPIRING_DAYS - days) * DAY_MS, validUntil))
+    const sinceMs = dayStartMs(addDays(validUntil, 1 - EXPIRING_DAYS), one.utcOffsetMinutes)
+    cases.push(caseOf('expiring', one, { days }, sinceMs, validUntil))
   } else if (state === 'late' && lastRefreshMs !== undefined) {
     const silent = Math.floor((nowMs - lastRefreshMs) / DAY_MS)
     cases.push(caseOf('noContact', one, { days: silent }, lastRefreshMs, String(lastRefreshMs)))
   }
-  if (peak !== undefined && peak >= PEAK_PERCENT) cases.push(caseOf('peak', one, { percent: peak }, nowMs))
+  if (peak !== undefined && peak.percent >= PEAK_PERCENT) {
+    cases.push(caseOf('peak', one, { percent: peak.percent }, dayStartMs(peak.day, one.utcOffsetMinutes)))
+  }
   return cases
 }
 
 /** The id was given up, and the authorization of its cluster runs to its end. */
-function goneCases(one: Shown, nowMs: number): readonly Case[] {
+function goneCases(one: Shown, releasedMs: number, nowMs: number): readonly Found[] {
   const { held, heardMs, validUntil, utcOffsetMinutes, cluster = '' } = one
   // Nobody else has the units. The customer may wait for them.
-  if (held !== undefined) return [caseOf('heldUnits', one, { cluster, ...held }, nowMs)]
+  if (held !== undefined) return [caseOf('heldUnits', one, { cluster, ...held }, releasedMs)]
   // Others have them, because somebody said that this cluster is gone.
   if (heardMs === undefined || validUntil === undefined) return []
   if (daysUntil(validUntil, utcOffsetMinutes, nowMs) <= 0) return []
@@ -136,7 +171,7 @@ const NAMES_SHOWN = 5
  * What the portal does not know after its store was restored from a backup. `facts`: count and names of installations with
  * unknown keys; or cluster and id, if the whole installation is unknown.
  */
-async function restoredCases({ store, now }: Service): Promise<readonly Case[]> {
+async function restoredCases({ store, now }: Service): Promise<readonly Found[]> {
   const nowMs = now()
   const unknownKeys = await installationsWithUnknownKeys(store.db, nowMs)
   const strangers = await store.db
@@ -145,7 +180,7 @@ async function restoredCases({ store, now }: Service): Promise<readonly Case[]> 
     .where('atMs', '>', nowMs - STRANGER_DAYS * DAY_MS)
     .execute()
   const of = { kind: 'restored' as const, customer: '', customerName: '' }
-  const cases: Case[] = strangers.map(({ installation: id, cluster, atMs: sinceMs }) => {
+  const cases: Found[] = strangers.map(({ installation: id, cluster, atMs: sinceMs }) => {
     return { ...of, id: `restored ${id}`, facts: { id, cluster }, sinceMs }
   })
   if (unknownKeys.length === 0) return cases
@@ -162,26 +197,34 @@ function caseOf(
   facts: Case['facts'],
   sinceMs: number,
   mark = '',
-): Case {
+): Found {
   const key = [kind, id, mark].filter((part) => part !== '').join(' ')
   return { id: key, kind, customer, customerName, installation: id, alias, facts, sinceMs }
 }
 
+interface Peak {
+  readonly percent: number
+  /** The first day with this use. */
+  readonly day: string
+}
+
 /** The largest part of a contracted product in use within seven days, by installation, in percent. Nobody buys for homologation. */
-export async function peaksOf({ store, now }: Service): Promise<ReadonlyMap<string, number>> {
+export async function peaksOf({ store, now }: Service): Promise<ReadonlyMap<string, Peak>> {
   const rows = await store.db
     .selectFrom('usage')
     .innerJoin('installations', 'installations.id', 'usage.installation')
-    .select(['installation', 'product', 'peak'])
+    .select(['installation', 'product', 'peak', 'day'])
     .where('type', '!=', 'homologation')
     .where('day', '>=', dayOf(now() - 7 * DAY_MS, 0))
+    .orderBy('day')
     .execute()
   const shares = await sharesByInstallation(store.db)
-  const peaks = new Map<string, number>()
-  for (const { installation, product, peak } of rows) {
+  const peaks = new Map<string, Peak>()
+  for (const { installation, product, peak, day } of rows) {
     const units = shares.get(installation)?.get(product) ?? 0
     if (units === 0) continue
-    peaks.set(installation, Math.max(peaks.get(installation) ?? 0, Math.round((peak * 100) / units)))
+    const percent = Math.round((peak * 100) / units)
+    if (percent > (peaks.get(installation)?.percent ?? -1)) peaks.set(installation, { percent, day })
   }
   return peaks
 }
@@ -195,7 +238,7 @@ export const caseActions: Pick<ActionRoutes, 'takeCase' | 'closeCase'> = {
       await visit.service.store.change(async (tx) => {
         await lockWriters(tx, 'desk')
         const before = await tx.selectFrom('cases').select('takenBy').where('id', '=', id).executeTakeFirst()
-        mustBeAsSeen('the case', 'seen', seen, before?.takenBy ?? 'none')
+        mustBeAsSeen('the case', 'seen', seen, before?.takenBy ?? 'none', { with: before?.takenBy })
         const row = { takenBy: visit.email }
         await tx
           .insertInto('cases')
@@ -208,23 +251,31 @@ export const caseActions: Pick<ActionRoutes, 'takeCase' | 'closeCase'> = {
   },
   closeCase: {
     for: 'desk.clerk',
-    check: shape({ id: line, answer: sentence }),
-    answer: async (visit, { id, answer }) => {
+    check: shape<Question<'closeCase'>>({ id: line, answer: sentence, seen: optional(line) }),
+    answer: async (visit, { id, answer, seen }) => {
       const { service, email } = visit
-      const { customer } = await mustBeOpen(visit, id)
+      const { customer, revision, facts, with: worker } = await mustBeOpen(visit, id)
+      mustBeAsSeen('the case', 'seen', seen, revision, { cause: facts.cause, with: worker })
       await service.store.change(async (tx) => {
         const [kind, number] = id.split(' ')
-        if (kind === 'request') {
-          const done = { state: 'done' as const, answer }
-          await tx.updateTable('requests').set(done).where('id', '=', Number(number)).execute()
-        } else {
-          const row = { takenBy: email, closedMs: service.now(), answer }
-          await tx
-            .insertInto('cases')
-            .values({ id, ...row })
-            .onConflict((conflict) => conflict.column('id').doUpdateSet(row))
-            .execute()
-        }
+        const row = { takenBy: email, closedMs: service.now(), answer }
+        const closed = await (kind === 'request'
+          ? tx
+              .updateTable('requests')
+              .set({ state: 'done', answer })
+              .where('id', '=', Number(number))
+              .where('state', '=', 'open')
+              .returning('answer')
+          : tx
+              .insertInto('cases')
+              .values({ id, ...row })
+              .onConflict((conflict) =>
+                conflict.column('id').doUpdateSet(row).where('cases.closedMs', 'is', null),
+              )
+              .returning('answer')
+        ).execute()
+        // A colleague has closed the case in the same moment, and that answer stays.
+        if (closed.length === 0) throw unknown('case', id)
         await record(
           tx,
           { by: email, action: 'closeCase', customer, target: id, detail: { answer } },

@@ -25,6 +25,7 @@ import { record } from '../audit.ts'
 import { line } from '../checks.ts'
 import { catalogOf } from '../contracts/catalog.ts'
 import { followChange } from '../contracts/follow-change.ts'
+import { checkKeyOf } from '../contracts/key-fault.ts'
 import { distributedIn } from '../contracts/licenses.ts'
 import { type ContractRow, orderOf } from '../contracts/shares.ts'
 import { invalidField } from '../refusals.ts'
@@ -160,6 +161,7 @@ async function importAll(
       const delegation = options.delegation ?? contract.terms.delegation
       const order = orderOf(contract, { id: contract.customer, name: after.customerName }, 'any')
       check({ ...order, ...(delegation && { delegation }) }, '')
+      checkKeyOf(catalog, contract, delegation)
       const change = await apply(service, tx, before, after, { catalog, isOrder })
       done.push({ change, customer: contract.customer })
     } catch (error) {

@@ -10,6 +10,8 @@ import { peopleOf } from '../people/members.ts'
 import { invalid, unknown } from '../refusals.ts'
 import type { ActionRoutes, ReadRoutes } from '../routes.ts'
 import type { Service } from '../service.ts'
+import type { Db } from '../store/store.ts'
+import { digestOf, mustBeAsSeen } from '../versions.ts'
 import { deskContracts } from './contract-reads.ts'
 import { checkTaxId, findCompany } from './tax-id.ts'
 
@@ -32,6 +34,8 @@ export const customerReads: Pick<ReadRoutes, 'customer'> = {
     check: shape({ customer: anyId }),
     answer: async ({ service }, { customer }) => {
       const { db } = service.store
+      // First, so that the revision is never newer than what is shown.
+      const { revision } = await holdingsOf(db, customer)
       const [row] = await customerRows(service, customer)
       if (row === undefined) throw unknown('customer', customer)
       const [companies, contractList, installationList, people, history, employees] = await Promise.all([
@@ -44,6 +48,7 @@ export const customerReads: Pick<ReadRoutes, 'customer'> = {
       ])
       return {
         ...row,
+        revision,
         companies,
         contractList,
         installationList,
@@ -96,8 +101,12 @@ export const customerActions: Pick<ActionRoutes, 'createCustomer' | 'mergeCustom
   },
   mergeCustomers: {
     for: 'desk.supervisor',
-    check: shape({ from: anyId, into: anyId }),
-    answer: async ({ service, email }, { from, into }) => {
+    check: shape<Question<'mergeCustomers'>>({
+      from: anyId,
+      into: anyId,
+      seen: optional(shape<{ from: string; into: string }>({ from: line, into: line })),
+    }),
+    answer: async ({ service, email }, { from, into, seen }) => {
       if (from === into) throw invalid('into', into, 'another customer')
       await service.store.change(async (tx) => {
         const both = await tx
@@ -109,12 +118,19 @@ export const customerActions: Pick<ActionRoutes, 'createCustomer' | 'mergeCustom
           .forUpdate()
           .execute()
         for (const id of [from, into]) if (!both.some((one) => one.id === id)) throw unknown('customer', id)
-        for (const table of ['companies', 'contracts', 'installations', 'requests'] as const) {
+        for (const [id, shown] of [
+          [from, seen?.from],
+          [into, seen?.into],
+        ] as const) {
+          const { revision, ...now } = await holdingsOf(tx, id)
+          mustBeAsSeen(`customer ${id}`, 'seen', shown, revision, now)
+        }
+        for (const table of ['companies', 'contracts', 'installations', 'requests', 'mails'] as const) {
           await tx.updateTable(table).set({ customer: into }).where('customer', '=', from).execute()
         }
         // What one of them has accepted holds for both: else its clusters would be refused.
-        await sql`insert into acceptances (eula, customer, email, at_ms, accepted, address, agent, choices, employees)
-          select eula, ${into}, email, at_ms, accepted, address, agent, choices, employees from acceptances
+        await sql`insert into acceptances (eula, customer, email, at_ms, accepted, address, agent, choices, employees, language)
+          select eula, ${into}, email, at_ms, accepted, address, agent, choices, employees, language from acceptances
           where customer = ${from} and accepted on conflict do nothing`.execute(tx)
         // Somebody who belongs to both keeps the role in the one that stays.
         await sql`insert into members (email, customer, role) select email, ${into}, role from members
@@ -138,6 +154,38 @@ export const customerActions: Pick<ActionRoutes, 'createCustomer' | 'mergeCustom
       return (await customerRows(service, into))[0]!
     },
   },
+}
+
+/** What a merge would move from a customer, or join with it. */
+async function holdingsOf(db: Db, customer: string) {
+  const row = await db.selectFrom('customers').select('name').where('id', '=', customer).executeTakeFirst()
+  const companies = await db
+    .selectFrom('companies')
+    .select('taxId')
+    .where('customer', '=', customer)
+    .orderBy('taxId')
+    .execute()
+  const contracts = await db
+    .selectFrom('contracts')
+    .select('id')
+    .where('customer', '=', customer)
+    .orderBy('id')
+    .execute()
+  const installations = await db
+    .selectFrom('installations')
+    .select('id')
+    .where('customer', '=', customer)
+    .where('state', '!=', 'released')
+    .orderBy('id')
+    .execute()
+  const people = (await peopleOf(db, customer)).map(({ email }) => email).sort()
+  return {
+    revision: digestOf([row?.name, companies, contracts, installations, people]),
+    name: row?.name,
+    contracts: contracts.length,
+    installations: installations.length,
+    people: people.length,
+  }
 }
 
 /** Without an id: all customers. */

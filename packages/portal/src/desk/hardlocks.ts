@@ -6,6 +6,7 @@ import { record } from '../audit.ts'
 import { line } from '../checks.ts'
 import { lockInstallation } from '../installations/authorize.ts'
 import { registerOf } from '../installations/hardlock.ts'
+import { mustNotBeGivenUp } from '../installations/revision.ts'
 import type { InstallationRow } from '../installations/state.ts'
 import { refusal, unknown } from '../refusals.ts'
 import type { ActionRoutes } from '../routes.ts'
@@ -52,6 +53,7 @@ export const hardlockActions: Pick<ActionRoutes, 'openHardlock' | 'keepHardlock'
         const found = await lockInstallation(tx, id)
         if (found === undefined) throw unknown('installation', id)
         const { customer } = found.installation
+        await mustNotBeGivenUp(tx, found.installation)
         if (versionOf(found.installation) !== version) {
           throw refusal('changedMeanwhile', `somebody else has changed the hardlock of ${id}`, { value: id })
         }

@@ -8,6 +8,7 @@ import { lockInstallation } from '../installations/authorize.ts'
 import { newCode } from '../installations/codes.ts'
 import { emergencyFile, emergencyKey, raiseQuota } from '../installations/emergency.ts'
 import { hardlockRows, strikeHardlock } from '../installations/hardlock.ts'
+import { mustHaveRevision, mustNotBeGivenUp, revisionOf } from '../installations/revision.ts'
 import { download, historyOf, revoke, settleDuplicate } from '../installations/routes.ts'
 import { type Shown, showInstallations } from '../installations/show.ts'
 import type { InstallationRow } from '../installations/state.ts'
@@ -16,7 +17,6 @@ import type { ActionRoutes, ReadRoutes } from '../routes.ts'
 import type { Visit } from '../server/visit.ts'
 import type { Service } from '../service.ts'
 import type { Tx } from '../store/store.ts'
-import { digestOf, mustBeAsSeen } from '../versions.ts'
 
 /** Of a key for a hardlock. */
 const MONTHS = 4
@@ -28,14 +28,13 @@ export const deskInstallationReads: Pick<ReadRoutes, 'deskInstallation'> = {
     check: shape({ installation: anyId }),
     answer: async (visit, { installation }) => {
       // First, so that the revision is never newer than what is shown.
-      const row = await visit.service.store.db
-        .selectFrom('installations')
-        .selectAll()
-        .where('id', '=', installation)
-        .executeTakeFirst()
-      if (row === undefined) throw unknown('installation', installation)
+      const revision = await visit.service.store.change(async (tx) => {
+        const found = await lockInstallation(tx, installation)
+        if (found === undefined) throw unknown('installation', installation)
+        return revisionOf(tx, found, visit.service.now())
+      })
       const history = await historyOf(visit.service, 'target', installation)
-      return { ...(await shown(visit, installation)), revision: revisionOf(row), history }
+      return { ...(await shown(visit, installation)), revision, history }
     },
   },
 }
@@ -77,9 +76,10 @@ export const deskInstallationActions: Pick<
     for: 'desk.supervisor',
     check: reasoned,
     answer: async (visit, { installation, reason, seen }) => {
-      await change(visit, installation, 'revoke', { reason, seen }, (tx) =>
-        revoke(visit.service, tx, installation, reason),
-      )
+      await change(visit, installation, 'revoke', { reason, seen }, async (tx, row) => {
+        await mustNotBeGivenUp(tx, row)
+        await revoke(visit.service, tx, installation, reason)
+      })
       return shown(visit, installation)
     },
   },
@@ -150,9 +150,14 @@ export const deskInstallationActions: Pick<
   },
   settleDuplicate: {
     for: 'desk.supervisor',
-    check: shape({ installation: anyId, keep: line, reason: sentence }),
-    answer: async (visit, { installation, keep, reason }) => {
-      await change(visit, installation, 'resolveDuplicate', { keep, reason }, (tx, row) =>
+    check: shape<Question<'settleDuplicate'>>({
+      installation: anyId,
+      keep: line,
+      reason: sentence,
+      seen: optional(line),
+    }),
+    answer: async (visit, { installation, keep, reason, seen }) => {
+      await change(visit, installation, 'resolveDuplicate', { keep, reason, seen }, (tx, row) =>
         settleDuplicate(tx, row, keep),
       )
       return shown(visit, installation)
@@ -161,8 +166,9 @@ export const deskInstallationActions: Pick<
   emergencyByPhone: {
     for: 'desk.clerk',
     check: shape({ installation: anyId, caller: line, proof: sentence, reason: sentence }),
-    answer: async ({ service, email }, { installation, caller, proof, reason }) => {
-      const wish = { installation, by: email, reason: `${caller}: ${reason}`, proof }
+    answer: async ({ service, email, person }, { installation, caller, proof, reason }) => {
+      const isSupervisor = person.desk === 'supervisor'
+      const wish = { installation, by: email, reason: `${caller}: ${reason}`, proof, isSupervisor }
       return emergencyFile(await emergencyKey(service, wish))
     },
   },
@@ -170,10 +176,10 @@ export const deskInstallationActions: Pick<
     for: 'desk.supervisor',
     check: reasoned,
     answer: async (visit, { installation, reason, seen }) => {
-      const wish = { installation, by: visit.email, reason }
-      await change(visit, installation, 'raiseEmergency', { reason, seen }, (tx) =>
-        raiseQuota(visit.service, tx, wish),
-      )
+      await change(visit, installation, 'raiseEmergency', { reason, seen }, async (tx, row) => {
+        await mustNotBeGivenUp(tx, row)
+        await raiseQuota(visit.service, tx, row, { by: visit.email, reason })
+      })
       return shown(visit, installation)
     },
   },
@@ -184,6 +190,7 @@ export const deskInstallationActions: Pick<
     answer: async (visit, { installation: id, serial, reason }) => {
       await change(visit, id, 'strikeHardlock', { serial, reason }, async (tx) => {
         const found = (await lockInstallation(tx, id))!
+        await mustNotBeGivenUp(tx, found.installation)
         await strikeHardlock(tx, { ...found, nowMs: visit.service.now() }, { serial, reason })
       })
       const { db } = visit.service.store
@@ -223,11 +230,6 @@ async function shown({ service }: Visit, installation: string): Promise<DeskInst
   return found
 }
 
-/** Changes with what a supervisor's action would write over, or do a second time. */
-function revisionOf({ state, revoked, raised, codeHash, validUntil, freed }: InstallationRow): string {
-  return digestOf([state, revoked, raised, codeHash, validUntil, freed])
-}
-
 async function change(
   { service, email }: Visit,
   id: string,
@@ -238,7 +240,7 @@ async function change(
   await service.store.change(async (tx) => {
     const found = await lockInstallation(tx, id)
     if (found === undefined) throw unknown('installation', id)
-    mustBeAsSeen(id, 'seen', seen, revisionOf(found.installation))
+    await mustHaveRevision(tx, found, seen, service.now())
     await work(tx, found.installation)
     const { customer } = found.installation
     await record(tx, { by: email, action, customer, target: id, detail }, service.now())

@@ -8,6 +8,7 @@ import { latestFirst } from './latest-first.ts'
 import { canPassOn } from './unsent-links.ts'
 
 const kinds = [
+  'refreshFailed',
   'duplicate',
   'stillRunning',
   'heldUnits',
@@ -23,7 +24,7 @@ const kinds = [
   'request',
 ]
 
-export const deskLists: Omit<ListRoutes, 'usage'> = {
+export const deskLists: Omit<ListRoutes, 'usage' | 'demand'> = {
   cases: {
     for: 'desk.reader',
     listing: {
@@ -100,7 +101,7 @@ export const deskLists: Omit<ListRoutes, 'usage'> = {
       const peaks = await peaksOf(service)
       const all = await showInstallations(service.store.db, service.now())
       return all.map((one) => {
-        const peakPercent = peaks.get(one.id)
+        const peakPercent = peaks.get(one.id)?.percent
         return peakPercent === undefined ? one : { ...one, peakPercent }
       })
     },

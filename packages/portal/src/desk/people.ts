@@ -4,14 +4,18 @@ import { record } from '../audit.ts'
 import { address, line, sentence } from '../checks.ts'
 import {
   addMember,
+  deleteUnusedAccount,
+  factorIdOf,
   lockPeople,
   personOf,
   removeMember,
   resetSecondFactor,
   sendLink,
 } from '../people/members.ts'
+import { keepOneAdministrator, mustHaveRole } from '../people/routes.ts'
 import { refusal, unknown } from '../refusals.ts'
 import type { ActionRoutes } from '../routes.ts'
+import { checkAccess } from '../server/visit.ts'
 import { lockWriters, mustBeAsSeen } from '../versions.ts'
 
 const deskRole = oneOf(['clerk', 'supervisor', 'reader', 'none'])
@@ -34,10 +38,17 @@ export const accountActions: Pick<
           .executeTakeFirst()
         if (found === undefined || found.mergedInto !== null) throw unknown('customer', customer)
         await addMember(service, tx, { email, name, role: 'administrator', customer })
-        await sendLink(service, tx, email, 'invitation', {
-          by: service.settings.vendor,
-          customer: found.name,
-        })
+        await sendLink(
+          service,
+          tx,
+          email,
+          'invitation',
+          {
+            by: service.settings.vendor,
+            customer: found.name,
+          },
+          { customer },
+        )
         const entry = { by, action: 'setFirstAdministrator', customer, target: customer }
         await record(tx, { ...entry, detail: { name, proof, email } }, service.now())
       })
@@ -52,10 +63,12 @@ export const accountActions: Pick<
       proof: sentence,
       seen: optional(line),
     }),
-    answer: async ({ service, email: by }, { customer, email, proof, seen }) => {
+    answer: async ({ service, email: by, page }, { customer, email, proof, seen }) => {
       await service.store.change(async (tx) => {
-        await lockPeople(tx, customer)
-        mustBeAsSeen(`the role of ${email}`, 'seen', seen, (await personOf(tx, customer, email)).role)
+        await mustHaveRole(tx, customer, email, seen)
+        await personOf(tx, customer, email)
+        const isBrowser = page !== ''
+        if (isBrowser) await keepOneAdministrator(tx, customer, email, undefined)
         await removeMember(tx, customer, email)
         await record(
           tx,
@@ -68,19 +81,23 @@ export const accountActions: Pick<
   },
   resetSecondFactor: {
     for: 'desk.clerk',
-    check: shape({ email: address, proof: sentence }),
-    answer: async ({ service, person, email: by }, { email, proof }) => {
+    check: shape<Question<'resetSecondFactor'>>({ email: address, proof: sentence, seen: optional(line) }),
+    answer: async ({ service, person, email: by }, { email, proof, seen }) => {
       await service.store.change(async (tx) => {
         const found = await tx
           .selectFrom('people')
-          .select('desk')
+          .select(['desk', 'totp'])
           .where('email', '=', email)
+          .forUpdate()
           .executeTakeFirst()
         if (found === undefined) throw unknown('person', email)
         if (found.desk !== null && person.desk !== 'supervisor') {
           const detail = { field: 'role', value: person.desk, expected: 'supervisor' }
           throw refusal('denied', 'a supervisor does this for people of the desk', detail)
         }
+        const [factor, secondFactor] =
+          found.totp === '' ? ['none', 'off'] : [factorIdOf(found.totp), 'replaced']
+        mustBeAsSeen(`the second factor of ${email}`, 'seen', seen, factor, { secondFactor })
         await resetSecondFactor(tx, email)
         const memberships = await tx
           .selectFrom('members')
@@ -120,7 +137,15 @@ export const accountActions: Pick<
           .select(['password', 'desk'])
           .where('email', '=', email)
           .executeTakeFirst()
-        mustBeAsSeen(`the role of ${email}`, 'seen', seen, before?.desk ?? 'none')
+        const present = before?.desk ?? 'none'
+        mustBeAsSeen(`the role of ${email}`, 'seen', seen, present, { role: present })
+        // Of two supervisors who remove each other at the same time, the first one stays.
+        const own = await tx
+          .selectFrom('people')
+          .select('desk')
+          .where('email', '=', visit.email)
+          .executeTakeFirst()
+        checkAccess({ ...visit, person: { ...visit.person, desk: own?.desk ?? null } }, 'desk.supervisor')
         await tx
           .insertInto('people')
           .values({ email, name, language: service.settings.language, desk, lastSignInMs: null })
@@ -129,8 +154,16 @@ export const accountActions: Pick<
         const entry = { by: visit.email, action: 'setDeskPerson', target: email, detail: { role } }
         await record(tx, entry, service.now())
         if (before?.password) return
+        if (desk === null) return deleteUnusedAccount(tx, email)
         const { vendor } = service.settings
-        await sendLink(service, tx, email, 'invitation', { by: visit.person.name, customer: vendor })
+        await sendLink(
+          service,
+          tx,
+          email,
+          'invitation',
+          { by: visit.person.name, customer: vendor },
+          { customer: '' },
+        )
       })
       return undefined
     },

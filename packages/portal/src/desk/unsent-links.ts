@@ -2,13 +2,11 @@ import { integer, optional, record as shape } from '@tranca/license-key/shape'
 import type { MailRow, Question } from '../api/index.ts'
 import { record } from '../audit.ts'
 import { address } from '../checks.ts'
-import { findToken } from '../people/tokens.ts'
+import { templatesWithLink } from '../mail/due.ts'
+import { findOpenLink, tokenIn } from '../people/tokens.ts'
 import { refusal, unknown } from '../refusals.ts'
 import type { ActionRoutes } from '../routes.ts'
 import type { Settings } from '../service.ts'
-
-/** The templates of e-mails whose link lets a person choose a password. */
-const templatesWithLink = ['invitation', 'password']
 
 /**
  * Returns true if the vendor's staff may see the password link in an e-mail, to pass it on to the recipient. The link
@@ -36,7 +34,7 @@ export const unsentLinkActions: Pick<ActionRoutes, 'passOnLink'> = {
         const found = await tx
           .selectFrom('mails')
           .innerJoin('people', 'people.email', 'mails.recipient')
-          .select(['template', 'state', 'data', 'desk', 'mark'])
+          .select(['template', 'state', 'data', 'desk'])
           .where('recipient', '=', email)
           .where('template', 'in', templatesWithLink)
           .$if(mail !== undefined, (query) => query.where('id', '=', mail!))
@@ -49,8 +47,8 @@ export const unsentLinkActions: Pick<ActionRoutes, 'passOnLink'> = {
           throw refusal('denied', 'a supervisor does this for people of the desk', detail)
         }
         const link = found.data.link!
-        const token = await findToken(tx, 'password', link.split('?token=').at(-1)!, service.now())
-        if (token?.mark !== found.mark) {
+        const token = await findOpenLink(tx, tokenIn(link), service.now())
+        if (token === undefined) {
           throw refusal('linkEnded', `the link for ${email} was used already, or is too old`, {
             value: email,
           })

@@ -1,3 +1,5 @@
+import { HttpError } from '@tranca/http'
+import { dayOf } from '@tranca/license-key'
 import {
   id as anyId,
   boolean,
@@ -8,11 +10,13 @@ import {
   record as shape,
 } from '@tranca/license-key/shape'
 import type { Catalog } from '@tranca/vendor'
-import type { CatalogState, Question } from '../api/index.ts'
+import type { CatalogState, Question, StoppedContract } from '../api/index.ts'
 import { checkAudit, record } from '../audit.ts'
 import { file, nothing, sentence } from '../checks.ts'
 import { catalogOf, readCatalog } from '../contracts/catalog.ts'
 import { currentEula } from '../contracts/eula.ts'
+import { stoppedContracts } from '../contracts/key-fault.ts'
+import { factorIdOf } from '../people/members.ts'
 import { invalid, unknown } from '../refusals.ts'
 import type { ActionRoutes, ReadRoutes } from '../routes.ts'
 import { json } from '../store/store.ts'
@@ -23,6 +27,7 @@ import { signingKeysOf } from './keys.ts'
 const CATALOG_SIZE_MAX = 900_000
 const EULA_SIZE_MAX = 200_000
 const catalogsShown = 50
+const STOPPED_SHOWN = 100
 
 /** The vendor's own things: catalog, terms of use, keys, people, audit. */
 export const vendorSettingReads: Pick<ReadRoutes, 'catalog' | 'eulas' | 'keys' | 'desk' | 'auditCheck'> = {
@@ -71,7 +76,11 @@ export const vendorSettingReads: Pick<ReadRoutes, 'catalog' | 'eulas' | 'keys' |
         customers: customers.length,
       }))
       const isAsked = (await currentEula(db, service.now())) !== undefined
-      return { eulas, pending: isAsked ? customers.filter(({ eula }) => eula === 'pending') : [] }
+      return {
+        eulas,
+        customers: customers.length,
+        pending: isAsked ? customers.filter(({ eula }) => eula === 'pending') : [],
+      }
     },
   },
   keys: { for: 'desk.reader', check: nothing, answer: ({ service }) => signingKeysOf(service) },
@@ -81,13 +90,14 @@ export const vendorSettingReads: Pick<ReadRoutes, 'catalog' | 'eulas' | 'keys' |
     answer: async ({ service }) => {
       const rows = await service.store.db
         .selectFrom('people')
-        .select(['email', 'name', 'desk', 'password'])
+        .select(['email', 'name', 'desk', 'password', 'totp'])
         .where('desk', 'is not', null)
         .orderBy('name')
         .execute()
       return {
-        people: rows.map(({ desk, password, ...person }) => ({
+        people: rows.map(({ desk, password, totp, ...person }) => ({
           ...person,
+          ...(totp !== '' && { factor: factorIdOf(totp) }),
           role: desk!,
           ...(password === '' && { isInvited: true }),
         })),
@@ -110,7 +120,8 @@ export const vendorSettingActions: Pick<ActionRoutes, 'publishCatalog' | 'publis
     answer: async ({ service, email }, { text, preview = false, version: seen }) => {
       const next = readCatalog(text)
       return service.store.change(async (tx) => {
-        await lockWriters(tx, 'catalog')
+        // An import of contracts waits too, because it checks them against the catalog.
+        await lockWriters(tx, 'contracts')
         const last = await tx
           .selectFrom('catalogs')
           .select('version')
@@ -118,18 +129,15 @@ export const vendorSettingActions: Pick<ActionRoutes, 'publishCatalog' | 'publis
           .limit(1)
           .executeTakeFirst()
         mustBeAsSeen('the catalog', 'version', seen, last?.version ?? 0)
-        const contracts = await tx.selectFrom('contracts').select(['id', 'products']).execute()
-        const known = new Set(next.products.map(({ id }) => id))
-        const without = contracts.find(({ products }) => products.some(({ id }) => !known.has(id)))
-        if (without !== undefined) {
-          const missing = without.products.find(({ id }) => !known.has(id))!.id
-          throw invalid(
-            'products',
-            `no product ${missing}`,
-            `product ${missing}, which contract ${without.id} has`,
-          )
-        }
-        const { changes, products } = changesOf(await catalogOf(tx), next)
+        const contracts = await tx.selectFrom('contracts').selectAll().orderBy('id').execute()
+        const before = await catalogOf(tx)
+        const stopped = stoppedContracts(
+          contracts,
+          { before, after: next },
+          ({ validUntil, utcOffsetMinutes }) => validUntil >= dayOf(service.now(), utcOffsetMinutes),
+        )
+        if (stopped.length > 0) throw stopsContracts(stopped)
+        const { changes, products } = changesOf(before, next)
         const isAll = changes.some((change) => !change.startsWith('product '))
         const touched = contracts.filter((one) => isAll || one.products.some(({ id }) => products.has(id)))
         if (!preview && changes.length > 0) {
@@ -196,6 +204,26 @@ export const vendorSettingActions: Pick<ActionRoutes, 'publishCatalog' | 'publis
       return undefined
     },
   },
+}
+
+function stopsContracts(stopped: readonly StoppedContract[]): HttpError {
+  const [{ contract, cause, product }] = stopped as [StoppedContract]
+  const [value, expected] = {
+    removed: [`no product ${product}`, `product ${product}, which contract ${contract} has`],
+    nature: [
+      `another nature of product ${product}`,
+      `a nature that fits what contract ${contract} has of it`,
+    ],
+    size: [
+      'too large',
+      `fewer or shorter products, features and modules, for the key of contract ${contract}`,
+    ],
+  }[cause]
+  const contracts = stopped.slice(0, STOPPED_SHOWN)
+  const names = contracts.map((one) => one.contract).join(', ')
+  const message = `products is ${value}, expected ${expected}; contracts without refreshes: ${stopped.length} (${names})`
+  const detail = { field: 'products', value, expected, contracts, count: stopped.length }
+  return new HttpError(400, 'invalid', message, detail)
 }
 
 /** What a new catalog changes, and the products that it changes. */

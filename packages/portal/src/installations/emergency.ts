@@ -1,6 +1,7 @@
-import { formatKeyFile, type KeyFile } from '@tranca/license-key'
+import { addMonths, dayOf, formatKeyFile, type KeyFile } from '@tranca/license-key'
 import { withSuccessions } from '@tranca/license-key/internal'
 import { nextEmergency } from '@tranca/vendor'
+import { EMERGENCY_RAISES_MAX, EMERGENCY_WINDOW_MONTHS } from '@tranca/vendor/internal'
 import type { EmergencyQuota, KeyDownload } from '../api/index.ts'
 import { record } from '../audit.ts'
 import { tell } from '../mail/tell.ts'
@@ -9,8 +10,10 @@ import { announce } from '../rounds/hooks.ts'
 import type { Service } from '../service.ts'
 import { json, type Tx } from '../store/store.ts'
 import { lockInstallation } from './authorize.ts'
+import { joinedUse, type QuotaUse, storedUse } from './former-ids.ts'
 import { shownQuota } from './show.ts'
 import { signerOf } from './signers.ts'
+import type { InstallationRow } from './state.ts'
 
 export interface EmergencyWish {
   readonly installation: string
@@ -18,6 +21,8 @@ export interface EmergencyWish {
   readonly reason: string
   /** How the desk recognized the caller. */
   readonly proof?: string
+  /** True if a supervisor asks. Nobody else gets a new key after the end of the contract. */
+  readonly isSupervisor?: boolean
   /** The vendor's keys that the cluster names in its request. */
   readonly trustedKeys?: readonly string[] | undefined
 }
@@ -49,11 +54,11 @@ export function emergencyFile({
  * The emergency key of today. Asking again on the same day gives the same key, and costs nothing. The signing process keeps
  * count, too, so a store that was restored gives no more keys.
  *
- * @throws HttpError `emergencyExceeded`, `revoked`, `wrongState`, `signingUnavailable`
+ * @throws HttpError `emergencyExceeded`, `ended`, `revoked`, `wrongState`, `signingUnavailable`
  */
 export async function emergencyKey(
   service: Service,
-  { installation: id, by, reason, proof, trustedKeys }: EmergencyWish,
+  { installation: id, by, reason, proof, trustedKeys, isSupervisor = false }: EmergencyWish,
 ): Promise<EmergencyGiven> {
   return service.store.change(async (tx) => {
     const found = await lockInstallation(tx, id)
@@ -73,7 +78,6 @@ export async function emergencyKey(
     const { utcOffsetMinutes } = contract
     const mark = await service.signer.ask('marks', { installation: id })
     const { serial: signed, emergencies: marked } = mark
-    const raised = mark.raised.map(({ day }) => day)
     // The store has those that another signing process gave; the signing process has those that a restored store lost.
     const stored = await tx
       .selectFrom('emergencies')
@@ -81,18 +85,30 @@ export async function emergencyKey(
       .where('installation', '=', id)
       .execute()
     const emergencies = [...marked, ...stored.filter(({ day }) => !marked.some((one) => one.day === day))]
-    const signedUntilNow = { serial: Math.max(signed, installation.serial), emergencies, raised }
+    const nowMs = service.now()
+    const today = dayOf(nowMs, utcOffsetMinutes)
+    const own = { days: daysOf(emergencies), raised: daysOf(mark.raised) }
+    const { days: formerDays, raised } = joinedUse(own, await formerUse(service, tx, installation), today)
+    const signedUntilNow = { serial: Math.max(signed, installation.serial), emergencies, raised, formerDays }
     const { body, repeated, quota } = nextEmergency(
       { installationId: id, utcOffsetMinutes, ...signedUntilNow },
-      service.now(),
+      nowMs,
     )
+    if (contract.validUntil < today && !repeated && !isSupervisor) {
+      const message = `contract ${contract.id} ended on ${contract.validUntil}: only a supervisor gives an emergency key`
+      throw refusal('ended', message, {
+        field: 'contract',
+        value: contract.validUntil,
+        expected: 'supervisor',
+      })
+    }
     if (body === undefined) {
       const { used, nextDay: next } = quota
       throw refusal('emergencyExceeded', `${id} had ${used} emergency keys in three months`, { next, used })
     }
     const { keyId, successions } = await signerOf(service, tx, id, trustedKeys)
     const key = withSuccessions(await service.signer.ask('key', { body, keyId }), successions)
-    const { serial, number, day: today } = body
+    const { serial, number } = body
     await tx
       .insertInto('emergencies')
       .values({
@@ -128,20 +144,46 @@ export async function emergencyKey(
   })
 }
 
+const daysOf = (all: readonly { readonly day: string }[]): readonly string[] => all.map(({ day }) => day)
+
+/** What the store and the signing process together know of the quota of an installation's former ids. */
+async function formerUse(
+  { signer }: Service,
+  tx: Tx,
+  { formerIds }: InstallationRow,
+): Promise<readonly QuotaUse[]> {
+  if (formerIds.length === 0) return []
+  return Promise.all(
+    [...(await storedUse(tx, formerIds))].map(async ([installation, { days }]) => {
+      const { emergencies, raised } = await signer.ask('marks', { installation })
+      return { days: [...days, ...daysOf(emergencies)], raised: daysOf(raised) }
+    }),
+  )
+}
+
 /**
  * One more key in these three months, for an installation that is in trouble. The signing process counts it, too.
  *
  * @throws HttpError `raisedTooOften`, `signingUnavailable`
  */
 export async function raiseQuota(
-  { signer }: Service,
+  service: Service,
   tx: Tx,
-  wish: Pick<EmergencyWish, 'installation' | 'by' | 'reason'>,
+  installation: InstallationRow,
+  wish: Pick<EmergencyWish, 'by' | 'reason'>,
 ): Promise<void> {
-  const { raised } = await signer.ask('raise', wish)
+  const { id } = installation
+  const today = dayOf(service.now(), 0)
+  const { length: count } = [installation, ...(await formerUse(service, tx, installation))]
+    .flatMap(({ raised }) => raised)
+    .filter((day) => today < addMonths(day, EMERGENCY_WINDOW_MONTHS))
+  if (count >= EMERGENCY_RAISES_MAX) {
+    throw refusal('raisedTooOften', `the quota of ${id} was raised ${count} times in three months`)
+  }
+  const { raised } = await service.signer.ask('raise', { installation: id, ...wish })
   await tx
     .updateTable('installations')
-    .set({ raised: json(raised.map(({ day }) => day)) })
-    .where('id', '=', wish.installation)
+    .set({ raised: json(daysOf(raised)) })
+    .where('id', '=', id)
     .execute()
 }

@@ -16,11 +16,14 @@ import type { Service } from '../service.ts'
 import { total, withEarlier } from '../store/earlier.ts'
 import { json, type Tx } from '../store/store.ts'
 import type { Binding } from '../store/tables.ts'
+import { usageDaysOf } from '../usage/routes.ts'
 import { mustBeAsSeen } from '../versions.ts'
 import { authorize, type ContractRow, lockInstallation } from './authorize.ts'
 import { newCode } from './codes.ts'
 import { emergencyFile, emergencyKey } from './emergency.ts'
+import { keepFormerIds } from './former-ids.ts'
 import { giveUpLost, lossOf } from './losses.ts'
+import { mustHaveRevision, revisionOf } from './revision.ts'
 import { type Shown, showInstallations } from './show.ts'
 import { hardlockSignerOf, signerOf } from './signers.ts'
 import { type InstallationRow, stateOf } from './state.ts'
@@ -31,6 +34,7 @@ const INSTALLATIONS_MAX = 500
 /** Copies of one cluster that are remembered. */
 const REFUSED_MAX = 32
 const one = shape<{ installation: string }>({ installation: anyId })
+const oneSeen = shape<Question<'moveInstallation'>>({ installation: anyId, seen: optional(line) })
 const types = ['production', 'homologation', 'development', 'shared'] as const
 
 export const installationReads: Pick<
@@ -47,12 +51,18 @@ export const installationReads: Pick<
     check: one,
     answer: async (visit, { installation }) => {
       const { service } = visit
+      // First, so that the revision is never newer than what is shown.
+      const revision = await change(visit, { installation }, (tx, row, contract) =>
+        revisionOf(tx, { installation: row, contract }, service.now()),
+      )
       const found = await ownOne(visit, installation)
       const contract = { id: found.contract, utcOffsetMinutes: found.utcOffsetMinutes }
       return {
         ...found,
+        revision,
         history: await historyOf(service, 'target', installation),
         loss: await lossOf(service.store.db, found, contract, service.now()),
+        usageDays: await usageDaysOf(service.store.db, installation),
       }
     },
   },
@@ -135,9 +145,9 @@ export const installationActions: Pick<
   },
   newCode: {
     for: 'technical',
-    check: one,
-    answer: (visit, { installation }) =>
-      change(visit, installation, async (tx, row) => {
+    check: oneSeen,
+    answer: (visit, question) =>
+      change(visit, question, async (tx, row) => {
         if (row.state !== 'created') throw wrongState(row.state, 'created')
         const made = newCode(visit.service.now())
         const { codeHash, codeUntilMs, code } = made
@@ -156,8 +166,8 @@ export const installationActions: Pick<
     for: 'administrator',
     check: shape<Question<'renameInstallation'>>({ installation: anyId, alias: line, seen: optional(line) }),
     answer: async (visit, { installation, alias, seen }) => {
-      await change(visit, installation, async (tx, row) => {
-        mustBeAsSeen(`the name of ${row.id}`, 'seen', seen, row.alias)
+      await change(visit, { installation }, async (tx, row) => {
+        mustBeAsSeen(`the name of ${row.id}`, 'seen', seen, row.alias, { alias: row.alias })
         await tx.updateTable('installations').set({ alias }).where('id', '=', row.id).execute()
         await note(visit, tx, 'renameInstallation', row.id, { from: row.alias, to: alias })
       })
@@ -166,9 +176,9 @@ export const installationActions: Pick<
   },
   moveInstallation: {
     for: 'administrator',
-    check: one,
-    answer: (visit, { installation }) =>
-      change(visit, installation, async (tx, row, of) => {
+    check: oneSeen,
+    answer: (visit, question) =>
+      change(visit, question, async (tx, row, of) => {
         if (row.state === 'released') throw wrongState('released', 'one whose id still counts')
         if (row.revoked !== null) throw refusal('revoked', row.revoked.reason, { value: row.id })
         const { customer, contract, alias, type } = row
@@ -192,15 +202,16 @@ export const installationActions: Pick<
           .where('id', '=', made.id)
           .execute()
         const held = await giveUpLost(visit.service, tx, row, of)
+        await keepFormerIds(tx, made.id, [row], visit.service.now())
         await note(visit, tx, 'moveInstallation', row.id, { to: made.id, heldUntil: held?.until })
         return shownNew(tx, contract, made)
       }),
   },
   releaseInstallation: {
     for: 'administrator',
-    check: one,
-    answer: async (visit, { installation }) => {
-      await change(visit, installation, async (tx, row, of) => {
+    check: oneSeen,
+    answer: async (visit, { installation, seen }) => {
+      await change(visit, { installation, seen }, async (tx, row, of) => {
         if (row.state === 'released') throw wrongState('released', 'one whose id still counts')
         await tx.deleteFrom('shares').where('installation', '=', row.id).execute()
         const held = await giveUpLost(visit.service, tx, row, of)
@@ -211,9 +222,9 @@ export const installationActions: Pick<
   },
   resolveDuplicate: {
     for: 'administrator',
-    check: shape({ installation: anyId, keep: line }),
-    answer: async (visit, { installation, keep }) => {
-      await change(visit, installation, async (tx, row) => {
+    check: shape<Question<'resolveDuplicate'>>({ installation: anyId, keep: line, seen: optional(line) }),
+    answer: async (visit, { installation, keep, seen }) => {
+      await change(visit, { installation, seen }, async (tx, row) => {
         await settleDuplicate(tx, row, keep)
         await note(visit, tx, 'resolveDuplicate', row.id, { keep })
       })
@@ -381,12 +392,13 @@ async function ownOne(visit: Visit, installation: string): Promise<Shown> {
 
 function change<T>(
   visit: Visit,
-  id: string,
+  { installation: id, seen }: { readonly installation: string; readonly seen?: string | undefined },
   work: (tx: Tx, row: InstallationRow, contract: ContractRow) => Promise<T>,
 ): Promise<T> {
   return visit.service.store.change(async (tx) => {
     const found = await lockInstallation(tx, id)
     if (found?.installation.customer !== companyOf(visit).customer) throw unknown('installation', id)
+    await mustHaveRevision(tx, found, seen, visit.service.now())
     return work(tx, found.installation, found.contract)
   })
 }

@@ -6,6 +6,7 @@ import { catalogOf } from '../contracts/catalog.ts'
 import { heldBy } from '../contracts/held.ts'
 import { sharesByInstallation } from '../contracts/shares.ts'
 import type { Db } from '../store/store.ts'
+import { joinedUse, storedUse } from './former-ids.ts'
 import { heldUnits } from './losses.ts'
 import { type InstallationRow, stateOf } from './state.ts'
 
@@ -32,12 +33,15 @@ export async function showInstallations(
   const ids = rows.map(({ id }) => id)
   if (ids.length === 0) return []
   const isOne = of.customer !== undefined || of.installation !== undefined
-  let emergencies = db.selectFrom('emergencies').select(['installation', 'day'])
-  if (isOne) emergencies = emergencies.where('installation', 'in', ids)
+  const uses = await storedUse(
+    db,
+    isOne ? [...ids, ...rows.flatMap(({ formerIds }) => formerIds)] : undefined,
+  )
   const shares = await sharesByInstallation(db, isOne ? rows.map(({ contract }) => contract) : undefined)
-  const days = new Map<string, string[]>()
-  for (const { installation, day } of await emergencies.execute()) {
-    days.set(installation, [...(days.get(installation) ?? []), day])
+  const quotaOf = ({ id, formerIds }: InstallationRow, today: string) => {
+    const former = formerIds.flatMap((one) => uses.get(one) ?? [])
+    const { days, raised } = joinedUse(uses.get(id) ?? { days: [], raised: [] }, former, today)
+    return emergencyQuota(days, today, raised)
   }
   const held = await heldAfterAll(db, rows, nowMs)
   const names = new Map((await catalogOf(db)).products.map(({ id, name }) => [id, name]))
@@ -57,7 +61,7 @@ export async function showInstallations(
       units > 0 ? [{ product, name: nameOf(product), units }] : [],
     ),
     units: [...(shares.get(row.id)?.values() ?? [])].reduce((sum, units) => sum + units, 0),
-    emergency: shownQuota(emergencyQuota(days.get(row.id) ?? [], dayOf(nowMs, utcOffsetMinutes), row.raised)),
+    emergency: shownQuota(quotaOf(row, dayOf(nowMs, utcOffsetMinutes))),
   }))
 }
 

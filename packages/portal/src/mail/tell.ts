@@ -2,11 +2,11 @@ import type { Service } from '../service.ts'
 import { json, type Tx } from '../store/store.ts'
 import type { Template } from './texts.ts'
 
-/** Writes a letter to one person; `mail/post.ts` sends it. */
+/** Writes a letter to one person; `rounds/mails.ts` sends it. */
 export async function write(
   { now, settings }: Service,
   tx: Tx,
-  to: { readonly email: string; readonly language: 'pt-BR' | 'en' },
+  to: { readonly email: string; readonly language: 'pt-BR' | 'en'; readonly customer?: string | undefined },
   template: Template,
   data: Readonly<Record<string, string>>,
 ): Promise<void> {
@@ -15,6 +15,7 @@ export async function write(
     .insertInto('mails')
     .values({
       recipient: to.email,
+      customer: to.customer ?? null,
       template,
       language: to.language,
       data: json({
@@ -45,5 +46,5 @@ export async function tell(
     .where('members.customer', '=', customer)
     .where('members.role', 'in', ['administrator', 'technical'])
     .execute()
-  for (const person of people) await write(service, tx, person, template, data)
+  for (const person of people) await write(service, tx, { ...person, customer }, template, data)
 }

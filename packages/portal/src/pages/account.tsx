@@ -2,6 +2,7 @@ import { Dialog, type Language, LanguageField, Pairs, ThemeField } from '@tranca
 import { useState } from 'preact/hooks'
 import { act, usePortal } from './context.ts'
 import { SecondFactor } from './second-factor.tsx'
+import { Trouble } from './trouble.tsx'
 
 /** The person's own settings, and the way out. */
 export function Account({
@@ -55,5 +56,24 @@ export function Account({
         </div>
       )}
     </Dialog>
+  )
+}
+
+/** The way out of a page that has no menu. */
+export function SignOut() {
+  const { texts, me, onMe } = usePortal()
+  const [trouble, setTrouble] = useState<unknown>()
+  return (
+    <div>
+      <Trouble error={trouble} />
+      <button
+        class="button"
+        type="button"
+        onClick={() => void act('signOut', {}).then(() => onMe(null), setTrouble)}
+      >
+        {texts.account.leave}
+      </button>{' '}
+      <span class="quiet">{me.email}</span>
+    </div>
   )
 }

@@ -26,7 +26,8 @@ interface AskDialogProps {
   readonly fields?: readonly Ask[]
   readonly children?: ComponentChildren
   readonly back?: string
-  readonly action: string
+  /** Absent: the dialog only says why the action is not possible. */
+  readonly action: string | undefined
   readonly danger?: boolean
   /** May throw what the server says: it is shown beside its field, or below. `first`: the values when it opened. */
   readonly onAction: (values: Values, first: Values) => Promise<void>

@@ -3,6 +3,7 @@ import { createContext } from 'preact'
 import { useContext } from 'preact/hooks'
 import type { Actions, Me, Question, Reads, RouteAnswer } from '../api/index.ts'
 import type { Texts } from '../texts/index.ts'
+import { once } from './once.ts'
 
 export const base = '/portal/'
 
@@ -36,7 +37,10 @@ export function read<Name extends keyof Reads>(
   signal?: AbortSignal,
 ): Promise<RouteAnswer<Name>> {
   const query = new URLSearchParams(question as Readonly<Record<string, string>>)
-  return server.ask(`${api}${name}${query.size > 0 ? `?${query}` : ''}`, signal ? { signal } : {})
+  const path = `${api}${name}${query.size > 0 ? `?${query}` : ''}`
+  const ask = () => server.ask<RouteAnswer<Name>>(path, signal ? { signal } : {})
+  // These two reads sign a key and write a term, so they count as actions.
+  return name === 'authorization' || name === 'term' ? once(path, ask) : ask()
 }
 
 /** @throws Problem, TypeError as `Server.ask` */
@@ -44,7 +48,9 @@ export function act<Name extends keyof Actions>(
   name: Name,
   question: Question<Name>,
 ): Promise<RouteAnswer<Name>> {
-  return server.ask(`${api}${name}`, { method: 'POST', body: question })
+  return once(JSON.stringify([name, question, server.headers]), () =>
+    server.ask(`${api}${name}`, { method: 'POST', body: question }),
+  )
 }
 
 export const listPath = (name: string): string => `${api}list/${name}`

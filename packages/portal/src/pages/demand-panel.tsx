@@ -1,16 +1,7 @@
 import { Meter, Panel, Rows, Two } from '@tranca/web'
 import type { Demand } from '../api/index.ts'
 import { usePortal } from './context.ts'
-
-/** First the products that were refused, then those that come closest to the contract. */
-export function mostNeeded(products: readonly Demand[]): readonly Demand[] {
-  const share = ({ peak, contracted }: Demand): number => (contracted === 0 ? 0 : peak / contracted)
-  return products.toSorted((a, b) => b.denied - a.denied || share(b) - share(a))
-}
-
-/** The idle units of a product's advice, as one list: `3 × Full user`. */
-export const idleText = ({ idle = [] }: Demand): string =>
-  idle.map(({ units, name }) => `${units} × ${name}`).join(', ')
+import { forecastText } from './demand-text.ts'
 
 /** Use against the contract, and the forecast, product by product. */
 export function DemandPanel({
@@ -23,27 +14,6 @@ export function DemandPanel({
 }) {
   const { texts, format } = usePortal()
   const words = texts.usage
-  const forecast = (demand: Demand): string => {
-    const { contracted, neededFor99, shortage, fullOn, idle, homologation } = demand
-    const parts = [
-      shortage === undefined
-        ? ''
-        : words.shortage(
-            format.calendarDay(shortage.since),
-            format.number(shortage.units),
-            words.weekdays[shortage.weekday]!,
-            shortage.hour,
-          ),
-      shortage === undefined && neededFor99 > contracted
-        ? words.short(format.number(neededFor99 - contracted))
-        : '',
-      idle === undefined ? '' : words.moveFirst(idleText(demand)),
-      fullOn !== undefined && neededFor99 <= contracted ? words.full(format.calendarDay(fullOn)) : '',
-    ].filter((part) => part !== '')
-    const apart =
-      homologation && words.homologation(format.number(homologation.peak), format.number(homologation.denied))
-    return [parts.join(' ') || words.enough, apart ?? ''].join(' ').trim()
-  }
   return (
     <Panel title={words.byProduct} foot={words.foot}>
       <Rows
@@ -74,7 +44,7 @@ export function DemandPanel({
             />,
             row.denied > 0 ? <b class="is-bad">{format.number(row.denied)}</b> : <span class="quiet">0</span>,
             <b>{format.number(row.neededFor99)}</b>,
-            forecast(row),
+            forecastText(row, { texts, format }),
           ],
         }))}
       />

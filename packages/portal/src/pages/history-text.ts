@@ -137,6 +137,8 @@ function valueText(name: string, value: unknown, wording: Wording): string {
   const words: Readonly<Record<string, Names>> = {
     role: { ...texts.deskRoles, ...texts.roles, none: texts.auditLines.noRole },
     type: texts.types,
+    state: texts.states,
+    secondFactor: texts.auditLines.factors,
     cause: texts.clusterRefusals,
     kind: { ...texts.requests.kinds, ...texts.auditLines.requests },
     modality: texts.contractPage.modalities,

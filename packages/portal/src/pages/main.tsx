@@ -13,12 +13,14 @@ import { render } from 'preact'
 import { useCallback, useEffect, useMemo, useState } from 'preact/hooks'
 import type { Me } from '../api/index.ts'
 import { textsOf } from '../texts/index.ts'
+import { SignOut } from './account.tsx'
 import { Companies } from './companies.tsx'
 import { base, PortalContext, read, server } from './context.ts'
 import { PortalFormat } from './format.ts'
 import { Frame } from './frame.tsx'
 import { Invitations } from './invitations.tsx'
 import { Lone } from './lone.tsx'
+import { dropSecondClicks } from './once.ts'
 import { PasswordPage } from './password.tsx'
 import { SecondFactor } from './second-factor.tsx'
 import { SignIn } from './sign-in.tsx'
@@ -80,6 +82,7 @@ function App() {
           <Lone {...lone} title={texts.secondFactor.title}>
             <p>{texts.secondFactor.why}</p>
             <SecondFactor />
+            <SignOut />
           </Lone>
         ) : hasCompany ? (
           <Frame path={path} query={query} onLanguage={setLanguage} />
@@ -87,6 +90,7 @@ function App() {
           <Lone {...lone} title={texts.companies.choose}>
             <Invitations />
             <Companies />
+            <SignOut />
           </Lone>
         )}
         <Toasts close={texts.close} />
@@ -97,4 +101,5 @@ function App() {
 
 showTheme(chosenTheme())
 followLinks(base)
+dropSecondClicks()
 render(<App />, document.getElementById('app')!)

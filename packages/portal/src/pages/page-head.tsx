@@ -22,7 +22,7 @@ export function PageHead({
 }
 
 /** Exports the whole result of the filters, not only the page. */
-export function ExportLink({ list, query }: { list: string; query: URLSearchParams }) {
+export function ExportLink({ list, query, label }: { list: string; query: URLSearchParams; label?: string }) {
   const { texts, format, me } = usePortal()
   const asked = new URLSearchParams(query)
   for (const name of ['page', 'size']) asked.delete(name)
@@ -33,7 +33,7 @@ export function ExportLink({ list, query }: { list: string; query: URLSearchPara
   return (
     <a class="button hide-narrow" href={`${listPath(list)}?${asked}`} download={`${list}.csv`}>
       <Icon name="export" />
-      {texts.export}
+      {label ?? texts.export}
     </a>
   )
 }

@@ -1,5 +1,5 @@
-import { Format, go, type Language, Notice, TextField } from '@tranca/web'
-import { useState } from 'preact/hooks'
+import { Format, go, type Language, Notice, Problem, TextField } from '@tranca/web'
+import { useEffect, useState } from 'preact/hooks'
 import { act, base } from './context.ts'
 import { Lone, type LoneProps } from './lone.tsx'
 import { refusalText } from './refusal-text.ts'
@@ -18,6 +18,15 @@ export function PasswordPage({ texts, onLanguage, token }: LoneProps & { token: 
     readonly all?: string
   }>({})
   const [email, setEmail] = useState('')
+  const [link, setLink] = useState<'open' | 'ended'>()
+  const fail = (error: unknown) => {
+    const isEnded = error instanceof Problem && error.fields.field === 'token'
+    setLink(isEnded ? 'ended' : 'open')
+    if (!isEnded) setErrors({ all: refusalText(error, texts, new Format(texts.code as Language)) })
+  }
+  useEffect(() => void act('checkLink', { token }).then(() => setLink('open'), fail), [token])
+  if (link === undefined) return null
+  const isAsking = link === 'open' && email === ''
   const submit = async (event: SubmitEvent) => {
     event.preventDefault()
     if (password.length < sizeMin) return setErrors({ first: words.short(sizeMin) })
@@ -25,12 +34,16 @@ export function PasswordPage({ texts, onLanguage, token }: LoneProps & { token: 
     try {
       setEmail((await act('setPassword', { token, password })).email)
     } catch (error) {
-      setErrors({ all: refusalText(error, texts, new Format(texts.code as Language)) })
+      fail(error)
     }
   }
   return (
-    <Lone texts={texts} onLanguage={onLanguage} title={email === '' ? words.title : words.done}>
-      {email === '' ? (
+    <Lone
+      texts={texts}
+      onLanguage={onLanguage}
+      title={isAsking ? words.title : email === '' ? words.ended : words.done}
+    >
+      {isAsking ? (
         <form class="panel panel-body stack" noValidate onSubmit={(event) => void submit(event)}>
           {errors.all !== undefined && <Notice tone="bad" title={errors.all} />}
           <TextField
@@ -60,14 +73,10 @@ export function PasswordPage({ texts, onLanguage, token }: LoneProps & { token: 
           </button>
         </form>
       ) : (
-        <p>{words.doneHint(email)}</p>
+        <p>{email === '' ? words.endedHint : words.doneHint(email)}</p>
       )}
       <div>
-        <button
-          class={`button ${email === '' ? 'quiet' : 'main'}`}
-          type="button"
-          onClick={() => go(base, true)}
-        >
+        <button class={`button ${isAsking ? 'quiet' : 'main'}`} type="button" onClick={() => go(base, true)}>
           {texts.signIn.enter}
         </button>
       </div>

@@ -38,8 +38,8 @@ export async function invite(
     .where('email', '=', email)
     .executeTakeFirstOrThrow()
   const data = { name, by, customer: customerName }
-  if (person.password === '') await sendLink(service, tx, email, 'invitation', data, taxId)
-  else await write(service, tx, person, 'invitationToAccept', data)
+  if (person.password === '') await sendLink(service, tx, email, 'invitation', data, { customer, taxId })
+  else await write(service, tx, { ...person, customer }, 'invitationToAccept', data)
 }
 
 /** @returns false: there is no such invitation */

@@ -3,6 +3,7 @@ import { write } from '../mail/tell.ts'
 import { unknown } from '../refusals.ts'
 import type { Service } from '../service.ts'
 import type { Db, Tx } from '../store/store.ts'
+import { digestOf } from '../versions.ts'
 import { giveToken } from './tokens.ts'
 
 export interface Membership {
@@ -51,6 +52,11 @@ export async function removeMember(tx: Tx, customer: string, email: string): Pro
   for (const table of ['members', 'invitations'] as const) {
     await tx.deleteFrom(table).where('email', '=', email).where('customer', '=', customer).execute()
   }
+  await deleteUnusedAccount(tx, email)
+}
+
+/** Deletes an account, with its links, if it belongs neither to a customer nor to the desk. */
+export async function deleteUnusedAccount(tx: Tx, email: string): Promise<void> {
   await tx
     .deleteFrom('people')
     .where('email', '=', email)
@@ -59,6 +65,9 @@ export async function removeMember(tx: Tx, customer: string, email: string): Pro
     .where((e) => e.not(e.exists(e.selectFrom('invitations').select('email').where('email', '=', email))))
     .execute()
 }
+
+/** Tells a second factor from a later one, without showing its secret. */
+export const factorIdOf = (totp: string): string => digestOf(['second factor', totp])
 
 /** The person is signed out, and the next sign-in needs only the password. */
 export async function resetSecondFactor(tx: Tx, email: string): Promise<void> {
@@ -69,7 +78,8 @@ export async function resetSecondFactor(tx: Tx, email: string): Promise<void> {
 /**
  * Writes a letter with a link to choose a password.
  *
- * @param taxId the link also accepts the invitation of this company's customer
+ * @param of `customer`: whom the person is invited to, empty for the desk; `taxId`: the link also accepts the invitation
+ * of this company's customer
  * @returns the link
  */
 export async function sendLink(
@@ -78,7 +88,7 @@ export async function sendLink(
   email: string,
   template: 'invitation' | 'password',
   data: Readonly<Record<string, string>>,
-  taxId: string | null = null,
+  { customer, taxId = null }: { readonly customer?: string; readonly taxId?: string | null } = {},
 ): Promise<string> {
   const person = await tx
     .selectFrom('people')
@@ -88,7 +98,7 @@ export async function sendLink(
   const { name, mark } = person
   const { token } = await giveToken(tx, { kind: 'password', email, mark, taxId, nowMs: service.now() })
   const link = `${service.settings.url}/portal/password?token=${token}`
-  await write(service, tx, person, template, { name, link, ...data })
+  await write(service, tx, { ...person, customer }, template, { name, link, ...data })
   return link
 }
 
@@ -120,6 +130,7 @@ export async function peopleOf(db: Db, customer: string): Promise<readonly Porta
         ...person,
         state: password === '' ? 'invited' : 'active',
         secondFactor: totp !== '',
+        ...(totp !== '' && { factor: factorIdOf(totp) }),
         ...(lastSignInMs !== null && { lastSignInMs }),
       }),
     ),

@@ -55,7 +55,14 @@ export const peopleActions: Pick<
         else {
           await keepOneAdministrator(tx, customer, wish.email, wish.role)
           await addMember(service, tx, { ...wish, customer })
-          await sendLink(service, tx, wish.email, 'invitation', { by: name, customer: customerName })
+          await sendLink(
+            service,
+            tx,
+            wish.email,
+            'invitation',
+            { by: name, customer: customerName },
+            { customer },
+          )
         }
         const detail = { name: wish.name, role: wish.role }
         await record(tx, { by, action: 'invite', customer, target: wish.email, detail }, service.now())
@@ -145,14 +152,14 @@ export const peopleActions: Pick<
 }
 
 /** Locks the people of the customer. @throws HttpError `changedMeanwhile` */
-async function mustHaveRole(tx: Tx, customer: string, email: string, seen: Role | 'none' | undefined) {
+export async function mustHaveRole(tx: Tx, customer: string, email: string, seen: string | undefined) {
   await lockPeople(tx, customer)
-  const person = (await peopleOf(tx, customer)).find((one) => one.email === email)
-  mustBeAsSeen(`the role of ${email}`, 'seen', seen, person?.role ?? 'none')
+  const role = (await peopleOf(tx, customer)).find((one) => one.email === email)?.role ?? 'none'
+  mustBeAsSeen(`the role of ${email}`, 'seen', seen, role, { role })
 }
 
 /** @throws HttpError `lastAdministrator`, `unknown` */
-async function keepOneAdministrator(
+export async function keepOneAdministrator(
   tx: Tx,
   customer: string,
   email: string,

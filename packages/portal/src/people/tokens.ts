@@ -50,4 +50,18 @@ export function findToken(
     .executeTakeFirst()
 }
 
+/** Finds the token of a link that can still choose a password. A new password ends all earlier links of its person. */
+export async function findOpenLink(db: Db, token: string, nowMs: number): Promise<Token | undefined> {
+  const found = await findToken(db, 'password', token, nowMs)
+  if (found === undefined) return undefined
+  const person = await db
+    .selectFrom('people')
+    .select('mark')
+    .where('email', '=', found.email)
+    .executeTakeFirst()
+  return person?.mark === found.mark ? found : undefined
+}
+
+export const tokenIn = (link: string): string => link.split('?token=').at(-1)!
+
 export const hashOf = (secret: string): string => createHash('sha256').update(secret).digest('base64url')

@@ -4,6 +4,7 @@ import { sql } from 'kysely'
 import { record } from '../audit.ts'
 import { isEulaPending } from '../contracts/eula.ts'
 import { authorize } from '../installations/authorize.ts'
+import { keepFormerIds } from '../installations/former-ids.ts'
 import { sentKeys } from '../installations/installed.ts'
 import { release } from '../installations/losses.ts'
 import { answerSigner, signersOf } from '../installations/signers.ts'
@@ -46,6 +47,7 @@ export async function activate(
   if (!isAgain && !isRight(found, request.code, nowMs)) return refused('codeInvalid')
   if (await isEulaPending(tx, customer, nowMs, false)) return refused('eulaPending')
   await returnEarlierIds(tx, contract.id, publicKey)
+  await keepFormerIds(tx, id, await idsOfCluster(tx, customer, publicKey), nowMs)
   if (request.replaces !== undefined) await replace(service, tx, found, request.replaces.installationId)
   const signers = await signersOf(service)
   const { keyId, trust } = deliveryOf(
@@ -101,6 +103,17 @@ async function returnEarlierIds(tx: Tx, contract: string, publicKey: string): Pr
     .execute()
 }
 
+/** The ids that this cluster has had, and that were given up. */
+function idsOfCluster(tx: Tx, customer: string, publicKey: string) {
+  return tx
+    .selectFrom('installations')
+    .select(['id', 'formerIds'])
+    .where('customer', '=', customer)
+    .where('state', '=', 'released')
+    .where(sql<string>`binding->>'publicKey'`, '=', publicKey)
+    .execute()
+}
+
 /**
  * An installation with a hardlock that this cluster had until now: it ends here, and its units go along. Both together never
  * count.
@@ -109,7 +122,7 @@ async function replace(service: Service, tx: Tx, { installation }: Found, old: s
   const { id, customer, contract } = installation
   const before = await tx
     .selectFrom('installations')
-    .select('hasWholeContract')
+    .select(['id', 'hasWholeContract', 'formerIds'])
     .where('id', '=', old)
     .where('contract', '=', contract)
     .where('state', '=', 'bound')
@@ -130,6 +143,7 @@ async function replace(service: Service, tx: Tx, { installation }: Found, old: s
     }
   } else await tx.deleteFrom('shares').where('installation', '=', old).execute()
   await release(service, tx, old, 'returned')
+  await keepFormerIds(tx, id, [before], service.now())
   const detail = { replacedBy: id }
   await record(
     tx,

@@ -26,6 +26,7 @@ import { confirm } from './confirm.ts'
 import { hasMoreUnits } from './more-units.ts'
 import { blockedBy, endOf, type Found, isRefusedCopy, type Outcome, refused } from './outcome.ts'
 import { refresh } from './refresh.ts'
+import { reportingFaults } from './service-fault.ts'
 
 export interface Answered {
   readonly status: number
@@ -54,7 +55,9 @@ interface Arrival {
  */
 export async function answerCluster(service: Service, text: string, arrival: Arrival): Promise<Answered> {
   const request = requestIn(text)
-  return signed(service, request.body, await outcomeOf(service, request, arrival))
+  return reportingFaults(service, request.body, async () =>
+    signed(service, request.body, await outcomeOf(service, request, arrival)),
+  )
 }
 
 /** The outcome of a request, signed. */

@@ -1,7 +1,7 @@
 import type { Attempts, Exchange } from '@tranca/http'
 import { ACTIVATION_SIZE_MAX, activationPaths } from '@tranca/license-key/activation'
 import { MORE_UNITS_PARAMETER, SUCCESSIONS_PATH, UNDISTRIBUTED_PARAMETER } from '@tranca/license-key/internal'
-import { SigningError, SigningUnavailable } from '@tranca/vendor/signing'
+import { SigningUnavailable } from '@tranca/vendor/signing'
 import { signersOf } from '../installations/signers.ts'
 import { refusal } from '../refusals.ts'
 import type { Service } from '../service.ts'
@@ -42,9 +42,7 @@ export async function answerOverHttp(
       attempts.succeed(installationId, exchange.remote)
     exchange.send(status, answer)
   } catch (error) {
-    if (error instanceof SigningUnavailable || error instanceof SigningError) {
-      throw refusal('signingUnavailable', error.message)
-    }
+    if (error instanceof SigningUnavailable) throw refusal('signingUnavailable', error.message)
     throw error
   }
 }

@@ -5,16 +5,17 @@ import {
   readRequestCode,
   refusalText,
 } from '@tranca/license-key/activation'
-import { id as anyId, type Check, record as shape } from '@tranca/license-key/shape'
+import { id as anyId, type Check, FieldError, record as shape } from '@tranca/license-key/shape'
 import type { KeyDownload, Question } from '../api/index.ts'
 import { record } from '../audit.ts'
 import { file, line } from '../checks.ts'
 import { lockInstallation } from '../installations/authorize.ts'
-import { refusal, unknown } from '../refusals.ts'
+import { invalidField, refusal, unknown } from '../refusals.ts'
 import type { ActionRoutes } from '../routes.ts'
 import { companyOf, type Visit } from '../server/visit.ts'
 import { type Answered, answerCluster, requestIn, signed } from './answer.ts'
 import { refresh } from './refresh.ts'
+import { reportingFaults } from './service-fault.ts'
 
 type Asked = Question<'offlineRequest'>
 
@@ -54,7 +55,11 @@ async function fromCode(
   { installation: id, code }: { installation: string; code: string },
 ): Promise<Answered> {
   await checkOwn(visit, id)
-  const { service, email } = visit
+  const request = { installationId: id, kind: 'refresh' }
+  return reportingFaults(visit.service, request, () => refreshByCode(visit, id, code))
+}
+
+async function refreshByCode({ service, email }: Visit, id: string, code: string): Promise<Answered> {
   const { nonce, outcome } = await service.store.change(async (tx) => {
     const found = (await lockInstallation(tx, id))!
     const { binding, installed, customer } = found.installation
@@ -62,7 +67,7 @@ async function fromCode(
       const detail = { field: 'installation', value: found.installation.state, expected: 'an activated one' }
       throw refusal('wrongState', `${id} was not activated`, detail)
     }
-    const fields = readRequestCode(code, id, binding.chain)
+    const fields = readTypedCode(code, id, binding.chain)
     const { clusterUuid, cluster, members, version } = binding
     const request = {
       format: 1 as const,
@@ -80,6 +85,15 @@ async function fromCode(
     }
   })
   return signed(service, { installationId: id, kind: 'refresh', nonce }, outcome)
+}
+
+/** @throws HttpError `invalid`: a wrong code is the person's mistake, and no fault of the service */
+function readTypedCode(...typed: Parameters<typeof readRequestCode>) {
+  try {
+    return readRequestCode(...typed)
+  } catch (error) {
+    throw error instanceof FieldError ? invalidField(error) : error
+  }
 }
 
 async function checkOwn(visit: Visit, installation: string): Promise<void> {

@@ -1,5 +1,6 @@
 import { loggerOf } from '@tranca/http/log'
 import type { Transporter } from 'nodemailer'
+import { isDue } from '../mail/due.ts'
 import type { Template } from '../mail/texts.ts'
 import { compose } from '../mail/texts.ts'
 import type { Service } from '../service.ts'
@@ -14,7 +15,7 @@ export interface Post {
 
 const batch = 50
 
-/** Sends the letters that wait. One that fails is tried again, and after five times the desk sees it. */
+/** Sends the letters that wait and are still due. One that fails is tried again, and after five times the desk sees it. */
 export async function sendMails({ store, now, log }: Service, { transport, from }: Post): Promise<void> {
   const waiting = await store.db
     .selectFrom('mails')
@@ -25,7 +26,18 @@ export async function sendMails({ store, now, log }: Service, { transport, from 
     .limit(batch)
     .execute()
   const domain = /@([\w.-]+)>?\s*$/.exec(from)?.[1] ?? 'tranca'
-  for (const { id, messageId, recipient, language, template, data, tries } of waiting) {
+  for (const mail of waiting) {
+    const { id, messageId, recipient, language, template, data, tries } = mail
+    // A link may open an account: no copy of the store has those that have left the queue.
+    const { link: _, ...kept } = data
+    if (!(await isDue(store.db, mail, now()))) {
+      await store.db
+        .updateTable('mails')
+        .set({ state: 'outdated', data: json(kept) })
+        .where('id', '=', id)
+        .execute()
+      continue
+    }
     let change: {
       state: 'sent' | 'waiting' | 'failed'
       tries: number
@@ -37,8 +49,6 @@ export async function sendMails({ store, now, log }: Service, { transport, from 
       const { subject, text } = compose(language, template as Template, data)
       // The id lets mail programs see that two copies are one letter, if this process dies before the next line.
       await transport.sendMail({ from, to: recipient, subject, text, messageId: `<${messageId}@${domain}>` })
-      // A link may open an account: no copy of the store has those that were sent.
-      const { link: _, ...kept } = data
       change = { state: 'sent', tries: tries + 1, error: '', data: json(kept) }
     } catch (error) {
       const message = error instanceof Error ? error.message : String(error)

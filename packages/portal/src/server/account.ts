@@ -9,7 +9,7 @@ import { isEulaPending } from '../contracts/eula.ts'
 import { answerInvitation, invitationsOf } from '../people/invitations.ts'
 import { sendLink } from '../people/members.ts'
 import { stepOfCode } from '../people/second-factor.ts'
-import { findToken } from '../people/tokens.ts'
+import { findOpenLink } from '../people/tokens.ts'
 import { invalid, refusal } from '../refusals.ts'
 import type { AccountAction } from '../routes.ts'
 import type { Service } from '../service.ts'
@@ -74,6 +74,10 @@ export const accountActions: Readonly<
     })
     return service.settings.lacksMail ? { lacksMail: true } : {}
   },
+  checkLink: async ({ service }, _exchange, { token }) => {
+    if (typeof token !== 'string') throw invalid('token', undefined, 'the token of the link')
+    if ((await findOpenLink(service.store.db, token, service.now())) === undefined) throw usedLink()
+  },
   setPassword: async ({ service }, _exchange, body) => {
     const { token, password } = body
     if (typeof token !== 'string') throw invalid('token', undefined, 'the token of the link')
@@ -83,7 +87,7 @@ export const accountActions: Readonly<
       const size = typeof password === 'string' ? password.length : undefined
       throw invalid('password', size, `${sizeMin} to ${sizeMax} characters`)
     }
-    const found = await findToken(service.store.db, 'password', token, service.now())
+    const found = await findOpenLink(service.store.db, token, service.now())
     // Before the hash, which takes time on purpose: anybody may come with a link.
     if (found === undefined) throw usedLink()
     const hash = await hashPassword(password)

@@ -1,5 +1,5 @@
 import type { Exchange } from '@tranca/http'
-import { type Check, FieldError, oneOf } from '@tranca/license-key/shape'
+import { type Check, FieldError } from '@tranca/license-key/shape'
 import { SigningError, SigningUnavailable } from '@tranca/vendor/signing'
 import {
   csvOf,
@@ -13,6 +13,7 @@ import {
   takeExport,
 } from '@tranca/web/server'
 import type { Lists } from '../api/index.ts'
+import { checkLanguage, checkPeriod } from '../checks.ts'
 import { catalogOf } from '../contracts/catalog.ts'
 import { termFileMax } from '../contracts/requests.ts'
 import { invalid, invalidField, refusal } from '../refusals.ts'
@@ -22,8 +23,6 @@ import { actions, lists, reads } from './all-routes.ts'
 import { exportWords, inWords } from './export-words.ts'
 import type { SignIns } from './sign-ins.ts'
 import { checkAccess, type Visit } from './visit.ts'
-
-const checkLanguage = oneOf(['pt-BR', 'en'])
 
 const PATH = '/v1/portal/'
 /** Bytes of a question by somebody who is not known yet. */
@@ -90,9 +89,12 @@ async function sendList(exchange: Exchange, visit: Visit, name: string): Promise
   const language = query.has('language') ? checkLanguage(query.get('language'), 'language') : undefined
   query.delete('company')
   query.delete('language')
+  const days =
+    route.hasPeriod && query.has('days') ? Number(checkPeriod(query.get('days'), 'days')) : undefined
+  if (days !== undefined) query.delete('days')
   const { isCsv, zone } = checked(() => takeExport(query))
   const asked = checked(() => readAsked(query, listing))
-  const rows = await route.rows(visit)
+  const rows = await route.rows(visit, days)
   if (!isCsv) {
     const page = 'chunks' in rows ? await pageOfChunks(rows, listing, asked) : pageOf(rows, listing, asked)
     return exchange.send(200, { ...page, atMs: visit.service.now() })

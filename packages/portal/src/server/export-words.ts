@@ -1,7 +1,7 @@
 import { Format, type Listing } from '@tranca/web/server'
 import type { Language, Lists } from '../api/index.ts'
+import { forecastText } from '../pages/demand-text.ts'
 import { actionText, authorText, detailText } from '../pages/history-text.ts'
-import { unitsText } from '../pages/installation-text.ts'
 import { textsOf } from '../texts/index.ts'
 
 type Words = Readonly<Record<string, string>>
@@ -10,7 +10,10 @@ type Words = Readonly<Record<string, string>>
 type ColumnWords<Row> = string | readonly [title: string, words: Words | ((row: Row) => string)]
 type ListWords = { readonly [Name in keyof Lists]: Readonly<Record<string, ColumnWords<Lists[Name]>>> }
 
-/** The words of the pages for the export of each list. A column without words is left out. */
+/** A cell that the page shows in two lines. */
+const twoLines = (first: string, second = ''): string => (second === '' ? first : `${first} (${second})`)
+
+/** The words of the pages for the export of each list, in the order of the page's columns. A column without words is left out. */
 export function exportWords(
   language: Language,
   zone: string | undefined,
@@ -30,18 +33,23 @@ export function exportWords(
       with: today.with,
     },
     customers: {
-      name: customers.name,
+      name: [customers.name, ({ name, id }) => twoLines(name, id)],
+      worst: [customers.worst, texts.states],
       taxIds: customers.taxIds,
       salesman: customers.salesman,
       contracts: customers.contracts,
       installations: customers.installations,
-      worst: [customers.worst, texts.states],
       eula: [customers.eula, customers.eulas],
     },
     contracts: {
-      contract: contracts.contract,
-      customer,
-      modality: [texts.contractPage.modality, texts.contractPage.modalities],
+      contract: [
+        contracts.contract,
+        ({ contract, modality }) => twoLines(contract, modality === 'legacy' ? contracts.legacy : ''),
+      ],
+      customer: [
+        contracts.customer,
+        ({ customerName, company }) => twoLines(customerName, company === customerName ? '' : company),
+      ],
       validUntil: contracts.validUntil,
       contracted: [
         contracts.contracted,
@@ -50,20 +58,21 @@ export function exportWords(
             .map(({ id, quantity }) => `${productName(id)}${quantity ? `: ${quantity}` : ''}`)
             .join('; '),
       ],
-      over: [contracts.over, ({ over }) => over.map(productName).join('; ')],
+      over: [contracts.over, ({ over }) => (over.length === 0 ? '' : contracts.overCount(over.length))],
     },
     deskInstallations: {
-      installation,
+      installation: [installations.name, ({ alias, id }) => twoLines(alias, id)],
+      state,
       customer,
       type: [installations.type, texts.types],
-      state,
-      cluster: installations.cluster,
-      version: installations.version,
+      cluster: [installations.cluster, ({ cluster = '', version }) => twoLines(cluster, version)],
       lastRefresh: installations.lastRefresh,
-      serial: installations.serial,
       validUntil: installations.validUntil,
-      units: [installations.units, (row) => unitsText(row, wording.format)],
-      peak: `${texts.deskInstallations.peak} (%)`,
+      serial: installations.serial,
+      peak: [
+        texts.deskInstallations.peak,
+        ({ peakPercent }) => (peakPercent === undefined ? '' : wording.format.percent(peakPercent, 100)),
+      ],
     },
     deskEmergencies: {
       day: texts.emergency.day,
@@ -75,12 +84,12 @@ export function exportWords(
     },
     hardlocks: {
       serial: hardlocks.serial,
+      state: [installations.state, hardlocks.states],
       customer,
       installation,
       kind: [hardlocks.kind, hardlocks.kinds],
       role: [hardlocks.role, hardlocks.roles],
       term: hardlocks.term,
-      state: [installations.state, hardlocks.states],
     },
     mails: {
       at: history.at,
@@ -93,14 +102,26 @@ export function exportWords(
     audit: {
       seq: audit.line,
       at: history.at,
-      by: [history.by, ({ by }) => authorText(by, texts)],
       action: [history.action, ({ action }) => actionText(action, texts)],
+      by: [history.by, ({ by }) => authorText(by, texts)],
       customer,
       target: audit.target,
       detail: [
         history.detail,
         ({ action, detail }) => detailText({ action, detail: JSON.parse(detail) }, wording),
       ],
+    },
+    demand: {
+      product: [usage.product, ({ name, product }) => twoLines(name, String(product))],
+      contracted: usage.contracted,
+      peak: usage.peak,
+      part: [
+        usage.ofContract,
+        ({ peak, contracted }) => wording.format.percent(peak, contracted) || usage.outside,
+      ],
+      denied: usage.denied,
+      needed: usage.needed,
+      forecast: [usage.forecast, (demand) => forecastText(demand, wording)],
     },
     usage: {
       day: texts.emergency.day,

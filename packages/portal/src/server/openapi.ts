@@ -18,6 +18,7 @@ const account: Readonly<Record<string, readonly string[]>> = {
   switchCompany: ['taxId'],
   confirmSecondFactor: ['code'],
   forgotPassword: ['email'],
+  checkLink: ['token'],
   setPassword: ['token', 'password'],
 }
 
@@ -97,7 +98,16 @@ export function openApi(): Json {
   paths['/v1/portal/me'] = { get: operation('me', 'account', 'Who has signed in.') }
   for (const [name, route] of Object.entries(lists)) {
     const columns = Object.keys(route.listing.columns)
-    const query = ['sort', 'page', 'size', 'find', 'format', 'language', ...columns]
+    const query = [
+      'sort',
+      'page',
+      'size',
+      'find',
+      'format',
+      'language',
+      ...(route.hasPeriod ? ['days'] : []),
+      ...columns,
+    ]
     const parameters = [...new Set(query)].map((one) => ({
       name: one,
       in: 'query',

@@ -126,6 +126,23 @@ const steps: Readonly<Record<string, readonly string[]>> = {
   '0012-whole-contract': [
     `alter table installations add column has_whole_contract boolean not null default false`,
   ],
+  '0013-former-ids': [
+    `alter table installations add column former_ids jsonb not null default '[]'`,
+    // The audit has the changes of an id that happened before this step.
+    `with recursive step (id, former) as (
+        select detail::jsonb->>'to', target from audit where action = 'moveInstallation'
+        union select detail::jsonb->>'replacedBy', target from audit where action = 'releaseInstallation'
+        union select later.id, earlier.id from installations later join installations earlier
+          on earlier.customer = later.customer and earlier.binding->>'publicKey' = later.binding->>'publicKey'
+          where earlier.id <> later.id and earlier.released_ms <= (later.binding->>'boundMs')::bigint),
+      chain (id, former) as (
+        select id, former from step union select chain.id, step.former from chain join step on step.id = chain.former)
+      update installations set former_ids = found.ids
+      from (select id, jsonb_agg(former) as ids from chain where id <> former group by id) as found
+      where found.id = installations.id`,
+    `alter table acceptances add column language text`,
+    `alter table mails add column customer text`,
+  ],
 }
 
 export const migrations: MigrationProvider = {

@@ -133,6 +133,8 @@ export interface Tables {
     address: string
     agent: string
     choices: Json<Readonly<Record<string, boolean>>>
+    /** The language of the text that was answered; null: not known. */
+    language: string | null
     /** Size of the company, if the customer has agreed to tell it. */
     employees: number | null
   }
@@ -158,7 +160,9 @@ export interface Tables {
     template: string
     language: Language
     data: Json<Readonly<Record<string, string>>>
-    state: 'waiting' | 'sent' | 'failed'
+    /** The customer whose people the e-mail is for. Empty: the vendor's desk. Null: it is personal, or not known. */
+    customer: string | null
+    state: 'waiting' | 'sent' | 'failed' | 'outdated'
     tries: Defaulted<number>
     nextMs: number
     error: Defaulted<string>
@@ -229,7 +233,7 @@ export interface InstallationTable {
   /** The last day of that one. */
   validUntil: string | null
   lastRefreshMs: number | null
-  refusal: ColumnType<{ atMs: number; type: string; cluster: string } | null, string | null, string | null>
+  refusal: ColumnType<LastRefusal | null, string | null, string | null>
   revoked: ColumnType<{ reason: string; atMs: number } | null, string | null, string | null>
   releasedMs: number | null
   /** After the id was given up: why its units are free. Empty: its cluster has them until its authorization ends. */
@@ -254,6 +258,17 @@ export interface InstallationTable {
   clones: ColumnType<readonly Clone[], string | undefined, string>
   /** Days on which the desk allowed one more emergency key. */
   raised: ColumnType<readonly string[], string | undefined, string>
+  /** Earlier ids of the installation. Their emergency keys count against its quota. */
+  formerIds: ColumnType<readonly string[], string | undefined, string>
+}
+
+/** Why the last request of a cluster got no key. */
+interface LastRefusal {
+  readonly atMs: number
+  readonly type: string
+  readonly cluster: string
+  /** For the type `serviceFault`: the last error, and the time of the first one. Only the desk sees them. */
+  readonly fault?: { readonly error: string; readonly sinceMs: number }
 }
 
 /**

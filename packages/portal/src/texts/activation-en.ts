@@ -54,6 +54,7 @@ export const activationEn: typeof activationPtBr = {
     reasonMissing: 'Say in a sentence what has happened.',
     willBe: (number, total) => `This will be the ${ordinal(number)} of ${total} in three months.`,
     noneLeft: (day) => `None is free until ${day}.`,
+    ended: 'The contract has ended. Only a supervisor of the vendor can give an emergency key.',
     exists: "Today's key exists already.",
     again: 'Making it again today gives the same key and does not count twice.',
     action: "Make today's key",

@@ -50,6 +50,7 @@ export const activationPtBr = {
     reasonMissing: 'Diga em uma frase o que aconteceu.',
     willBe: (number: number, total: number) => `Esta será a ${number}ª de ${total} em três meses.`,
     noneLeft: (day: string) => `Nenhuma livre até ${day}.`,
+    ended: 'O contrato terminou. Só um supervisor do fornecedor pode dar uma chave de emergência.',
     exists: 'A chave de hoje já existe.',
     again: 'Gerar de novo hoje devolve a mesma chave e não conta outra vez.',
     action: 'Gerar chave de hoje',

@@ -44,6 +44,7 @@ export const deskEn: typeof deskPtBr = {
       heldUnits: 'Units of lost clusters',
       restored: 'Unknown after a restore',
       refusedActivation: 'Refused clusters',
+      refreshFailed: 'Failed refreshes',
       notInstalled: 'Clusters that install no key',
       contractEnding: 'Contracts to renew',
       expiring: 'Ending within 15 days',
@@ -59,6 +60,7 @@ export const deskEn: typeof deskPtBr = {
       heldUnits: () => 'units held',
       restored: () => 'restored',
       refusedActivation: () => 'refused',
+      refreshFailed: () => 'refresh failed',
       notInstalled: () => 'not installed',
       expiring: ({ days }) =>
         Number(days) < 0
@@ -92,6 +94,8 @@ export const deskEn: typeof deskPtBr = {
           : 'The authorization ends, and the cluster does not renew it.',
       contractEnding: ({ contract, until, days, salesman }) =>
         `Contract ${contract} ${Number(days) > 0 ? 'ends' : 'ended'} on ${until}, and no authorization goes beyond it. Call ${salesman === '' ? 'the customer' : `${salesman} or the customer`} about the renewal.`,
+      refreshFailed: ({ contract, error }) =>
+        `The service could not make the authorization. Check that contract ${contract} fits the catalog, and see the log: ${error}`,
       notInstalled: ({ days }) =>
         `For ${days} ${plural(Number(days), 'day', 'days')}, the cluster has asked for authorizations and installed none. See Keys: it may lack the key that signs.`,
       noContact: ({ days }) => `The cluster has not called for ${days} days.`,
@@ -161,8 +165,12 @@ export const deskEn: typeof deskPtBr = {
     proofHint: 'It goes into the audit.',
     merge: 'Merge into another',
     mergeTitle: (name) => `Merge ${name} into another customer?`,
+    mergeReview: 'See both',
+    mergeInto: (from, into) => `Merge ${from} into ${into}?`,
+    mergeSize: (name, [companies, contracts, installations, people]) =>
+      `${name} has companies: ${companies}; contracts: ${contracts}; installations: ${installations}; people: ${people}.`,
     mergeGone: (name) => `${name} ends. This cannot be undone.`,
-    mergeMoves: 'Companies, contracts, installations and people go to the other one.',
+    mergeMoves: 'All of them go to the other customer.',
     into: 'Code of the customer that stays',
     intoHint: 'As in the list of customers.',
     merged: 'Customers merged.',
@@ -216,7 +224,7 @@ export const deskEn: typeof deskPtBr = {
       validUntil: 'Enter a day, such as 31/03/2027.',
       modality: 'The modality is current or legacy.',
       product: 'A product must be in the catalog, and occur once in a contract.',
-      quantity: 'A counted product needs at least 1 unit.',
+      quantity: 'A counted product needs at least 1 unit, and an enabling one has no quantity.',
     },
     otherExpected: (expected) => `Expected: ${expected}.`,
     same: (count) => `${count} ${plural(count, 'contract is', 'contracts are')} the same: nothing to import`,
@@ -375,6 +383,16 @@ export const deskEn: typeof deskPtBr = {
     change: (change) => change,
     more: (count) => `and ${count} more`,
     isPublished: 'Catalog published.',
+    stops: (count) =>
+      `This catalog would stop the refreshes of ${count} ${plural(count, 'contract', 'contracts')}`,
+    stopsHint:
+      'Correct the catalog, or change the contracts first. A product of another nature can get a new number.',
+    stopCauses: {
+      removed: (product) => `the catalog lacks ${product}`,
+      nature: (product) =>
+        `the new nature of ${product} does not fit the quantity or the limits of the contract`,
+      size: () => 'the key would be too large for a cluster',
+    },
     atRefresh: 'Each installation gets it at its next refresh.',
   },
   eulas: {
@@ -402,6 +420,8 @@ export const deskEn: typeof deskPtBr = {
     usageHint: 'Required: if nothing arrives for 30 days, the customer gets an e-mail. Nothing is blocked.',
     usages: { no: 'optional', yes: 'required' },
     lines: 'One per line.',
+    publishWill: (count) =>
+      `${count} ${plural(count, 'customer', 'customers')} must accept within 30 days, or refreshes stop. Published terms cannot be withdrawn.`,
     published: 'Terms published.',
   },
   keys: {
@@ -457,7 +477,7 @@ export const deskEn: typeof deskPtBr = {
       keyCutOff: 'new key: cannot renew',
       silentUsage: 'no usage sent',
     },
-    states: { waiting: 'waiting', sent: 'sent', failed: 'failed' },
+    states: { waiting: 'waiting', sent: 'sent', failed: 'failed', outdated: 'outdated' },
     tries: 'Attempts',
     error: 'Error',
     retry: 'Send again',

@@ -47,6 +47,7 @@ export const deskPtBr = {
       heldUnits: 'Unidades de clusters perdidos',
       restored: 'Sem registro após restauração',
       refusedActivation: 'Recusas a clusters',
+      refreshFailed: 'Atualizações que falharam',
       notInstalled: 'Clusters que não instalam a chave',
       contractEnding: 'Contratos a renovar',
       expiring: 'Vencem em 15 dias',
@@ -62,6 +63,7 @@ export const deskPtBr = {
       heldUnits: () => 'unidades presas',
       restored: () => 'restaurado',
       refusedActivation: () => 'recusada',
+      refreshFailed: () => 'falha ao atualizar',
       notInstalled: () => 'não instalada',
       contractEnding: ({ days }: Facts): string =>
         Number(days) > 0 ? 'contrato no fim' : 'contrato terminado',
@@ -94,6 +96,8 @@ export const deskPtBr = {
         `O contrato ${contract} ${Number(days) > 0 ? 'termina' : 'terminou'} em ${until}, e nenhuma autorização passa desse dia. Fale com ${salesman === '' ? 'o cliente' : `${salesman} ou com o cliente`} sobre a renovação.`,
       expiring: ({ days }: Facts) =>
         Number(days) < 0 ? 'A autorização acabou.' : 'A autorização acaba, e o cluster não a renova.',
+      refreshFailed: ({ contract, error }: Facts) =>
+        `O serviço não conseguiu gerar a autorização. Confira se o contrato ${contract} combina com o catálogo, e veja o log: ${error}`,
       notInstalled: ({ days }: Facts) =>
         `Há ${days} ${plural(Number(days), 'dia', 'dias')} o cluster pede autorizações e não instala nenhuma. Veja em Chaves se falta nele a chave que assina.`,
       noContact: ({ days }: Facts) => `O cluster não chama há ${days} dias.`,
@@ -164,8 +168,12 @@ export const deskPtBr = {
     proofHint: 'Fica na auditoria.',
     merge: 'Juntar a outro',
     mergeTitle: (name: string) => `Juntar ${name} a outro cliente?`,
+    mergeReview: 'Ver os dois',
+    mergeInto: (from: string, into: string) => `Juntar ${from} a ${into}?`,
+    mergeSize: (name: string, [companies, contracts, installations, people]: readonly number[]) =>
+      `${name} tem empresas: ${companies}; contratos: ${contracts}; instalações: ${installations}; pessoas: ${people}.`,
     mergeGone: (name: string) => `${name} deixa de existir. Isto não se desfaz.`,
-    mergeMoves: 'Empresas, contratos, instalações e pessoas passam para o outro.',
+    mergeMoves: 'Tudo isso passa para o outro cliente.',
     into: 'Código do cliente que fica',
     intoHint: 'Como na lista de clientes.',
     merged: 'Clientes juntos.',
@@ -218,7 +226,8 @@ export const deskPtBr = {
       validUntil: 'Informe um dia, como 31/03/2027.',
       modality: 'A modalidade é current ou legacy.',
       product: 'O produto precisa estar no catálogo, e aparecer uma vez no contrato.',
-      quantity: 'Um produto contado precisa de pelo menos 1 unidade.',
+      quantity:
+        'Um produto contado precisa de pelo menos 1 unidade, e um que só habilita não tem quantidade.',
     } as Names,
     otherExpected: (expected: string) => `Esperado: ${expected}.`,
     same: (count: number) =>
@@ -386,6 +395,16 @@ export const deskPtBr = {
         .replace(/removed$/, 'sai'),
     more: (count: number) => `e mais ${count}`,
     isPublished: 'Catálogo publicado.',
+    stops: (count: number) =>
+      `Este catálogo pararia as atualizações de ${count} ${plural(count, 'contrato', 'contratos')}`,
+    stopsHint:
+      'Corrija o catálogo, ou altere antes os contratos. Um produto de outra natureza pode receber um número novo.',
+    stopCauses: {
+      removed: (product: string) => `falta ${product} no catálogo`,
+      nature: (product: string) =>
+        `a nova natureza de ${product} não combina com a quantidade ou os limites do contrato`,
+      size: (): string => 'a chave ficaria grande demais para um cluster',
+    },
     atRefresh: 'Cada instalação o recebe na próxima atualização.',
   },
   eulas: {
@@ -414,6 +433,8 @@ export const deskPtBr = {
     usageHint: 'Obrigatório: se nada chega em 30 dias, o cliente recebe um e-mail. Nada é bloqueado.',
     usages: { no: 'opcional', yes: 'obrigatório' },
     lines: 'Um por linha.',
+    publishWill: (count: number) =>
+      `${count} ${plural(count, 'cliente precisa', 'clientes precisam')} aceitar em 30 dias, ou as atualizações param. Termos publicados não podem ser retirados.`,
     published: 'Termos publicados.',
   },
   keys: {
@@ -469,7 +490,7 @@ export const deskPtBr = {
       keyCutOff: 'nova chave: não renova',
       silentUsage: 'uso sem envio',
     } as Names,
-    states: { waiting: 'na fila', sent: 'enviado', failed: 'falhou' },
+    states: { waiting: 'na fila', sent: 'enviado', failed: 'falhou', outdated: 'desatualizado' },
     tries: 'Tentativas',
     error: 'Erro',
     retry: 'Enviar de novo',

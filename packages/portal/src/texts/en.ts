@@ -23,6 +23,7 @@ export const en: Texts = {
   noPage: 'There is no such page',
   noPageHint: 'Choose another one in the menu.',
   unreachable: 'The portal does not answer. Check the network and try again.',
+  now: (facts) => `It is now: ${facts}.`,
   missing: (label) => `Fill in: ${label.toLowerCase()}.`,
   refusals: {
     invalid: ({ value }) =>
@@ -39,7 +40,7 @@ export const en: Texts = {
     unknown: ({ value }) => (value === '' ? 'This does not exist any more.' : `There is no “${value}”.`),
     contractExceeded: ({ value, expected }) =>
       `${value} units, and the contract has ${expected.replace(/\D+/g, '')}. Take some off an installation, and save.`,
-    changedMeanwhile: () => 'Somebody else has just changed this. Look at the new values, and save again.',
+    changedMeanwhile: () => 'Somebody else has just changed this. Look at the new values, and decide again.',
     lastAdministrator: () => 'This person is the only one with this role. Give it to somebody else first.',
     wrongState: () => 'The installation does not allow this in its state. See its page.',
     linkEnded: () => 'The link was used already, or is older than three days. Invite the person again.',
@@ -50,7 +51,11 @@ export const en: Texts = {
     deviceUnknown: ({ value }) => `The installation has no device ${value}.`,
     lastDevice: () => 'This is the only device. Without it, no member could lead: program another one first.',
     revoked: () => 'The vendor has revoked this installation. Talk to them.',
-    ended: () => 'The contract has ended. Talk to the vendor.',
+    ended: ({ expected }) =>
+      expected === 'supervisor'
+        ? activationEn.emergency.ended
+        : 'The contract has ended. Talk to the vendor.',
+    internal: () => 'The service has a fault. Try again later, or call the vendor.',
     emergencyExceeded: ({ next }) =>
       `All five keys of three months are used. The next one is free on ${next}. Until then, call the vendor.`,
     raisedTooOften: () => 'Five keys more in three months are the most. Extend the authorization instead.',
@@ -190,6 +195,7 @@ export const en: Texts = {
     retired: 'id given up',
     revoked: 'installation revoked',
     ended: 'contract ended',
+    serviceFault: "a fault of the vendor's service",
     emergencyExceeded: 'emergency keys used up',
   },
   signIn: {
@@ -225,6 +231,9 @@ export const en: Texts = {
     different: 'The two are not the same.',
     save: 'Save the password',
     done: 'Password saved',
+    ended: 'This link no longer works',
+    endedHint:
+      'It was used already, or is older than three days. Sign in with your password, or press Forgot the password there to get a new link.',
     doneHint: (email) => `Sign in with ${email} and the new password.`,
   },
   secondFactor: {
@@ -415,7 +424,8 @@ export const en: Texts = {
     moveNotNeeded: 'To take the cluster to another machine, this is not needed: restore its directory there.',
     forget: 'Delete the usage',
     forgetTitle: (name) => `Delete the usage of ${name}?`,
-    forgetGone: 'The vendor loses all totals of this installation. Curves and forecasts begin again.',
+    forgetGone: (days) =>
+      `The vendor loses all totals of this installation: ${days} ${plural(days, 'day', 'days')}. Curves and forecasts begin again.`,
     forgetStays: 'Licenses and authorization do not change.',
     forgotten: 'The usage is deleted.',
     releaseTitle: (name) => `Give the id of ${name} up?`,
@@ -633,6 +643,7 @@ export const en: Texts = {
     order: (units, name, denied) => `${units} more units of ${name}. ${denied} refusals in the period.`,
     homologation: (peak, denied) => `Homologation, not counted: peak ${peak}, ${denied} refused.`,
     notCounted: 'homologation, not counted',
+    dailyLog: 'Log by day (CSV)',
     lackingUnits: 'Units lacking',
     outside: 'not in the contract',
     moveFirst: (units) => `Move idle units first: ${units}.`,

@@ -31,7 +31,7 @@ const refusals: Readonly<Record<string, (facts: Facts) => string>> = {
   unknown: ({ value }) => (value === '' ? 'Isto não existe mais.' : `“${value}” não existe.`),
   contractExceeded: ({ value, expected }) =>
     `${value} unidades, e o contrato tem ${expected.replace(/\D+/g, '')}. Tire de uma instalação, e salve.`,
-  changedMeanwhile: () => 'Outra pessoa mudou isto agora. Confira os valores novos, e salve de novo.',
+  changedMeanwhile: () => 'Outra pessoa mudou isto agora. Confira os valores novos, e decida de novo.',
   lastAdministrator: () => 'Esta pessoa é a única com este papel. Dê o papel a outra antes.',
   wrongState: () => 'Nesta situação a instalação não permite isto. Veja a página dela.',
   linkEnded: () => 'O link já foi usado, ou tem mais de três dias. Convide a pessoa de novo.',
@@ -43,7 +43,11 @@ const refusals: Readonly<Record<string, (facts: Facts) => string>> = {
   lastDevice: () =>
     'Este é o único dispositivo. Sem ele, nenhum membro poderia liderar: programe outro antes.',
   revoked: () => 'O fornecedor revogou esta instalação. Fale com ele.',
-  ended: () => 'O contrato terminou. Fale com o fornecedor.',
+  ended: ({ expected }) =>
+    expected === 'supervisor'
+      ? activationPtBr.emergency.ended
+      : 'O contrato terminou. Fale com o fornecedor.',
+  internal: () => 'O serviço está com uma falha. Tente mais tarde, ou ligue para o fornecedor.',
   emergencyExceeded: ({ next }) =>
     `As cinco chaves de três meses já foram usadas. A próxima fica livre em ${next}. Até lá, ligue para o fornecedor.`,
   raisedTooOften: () => 'No máximo cinco chaves a mais em três meses. Estenda a autorização.',
@@ -69,6 +73,7 @@ export const ptBr = {
   noPage: 'Esta página não existe',
   noPageHint: 'Escolha outra no menu.',
   unreachable: 'O portal não responde. Confira a internet e tente de novo.',
+  now: (facts: string) => `Agora está assim: ${facts}.`,
   missing: (label: string) => `Preencha: ${label.toLowerCase()}.`,
   refusals,
   table: { actions: 'Ações' },
@@ -206,6 +211,7 @@ export const ptBr = {
     retired: 'id devolvido',
     revoked: 'instalação revogada',
     ended: 'contrato terminado',
+    serviceFault: 'falha no serviço do fornecedor',
     emergencyExceeded: 'chaves de emergência esgotadas',
   } as Names,
   signIn: {
@@ -242,6 +248,9 @@ export const ptBr = {
     different: 'As duas não são iguais.',
     save: 'Salvar a senha',
     done: 'Senha salva',
+    ended: 'Este link não vale mais',
+    endedHint:
+      'Ele já foi usado, ou tem mais de três dias. Entre com a sua senha, ou use lá Esqueci a senha para receber um link novo.',
     doneHint: (email: string) => `Entre com ${email} e a senha nova.`,
   },
   secondFactor: {
@@ -437,8 +446,8 @@ export const ptBr = {
       'Para levar o cluster a outra máquina, isto não é preciso: basta restaurar o diretório dele.',
     forget: 'Apagar o uso',
     forgetTitle: (name: string) => `Apagar o uso de ${name}?`,
-    forgetGone:
-      'O fornecedor perde todos os totais desta instalação. Gráficos e previsões recomeçam do zero.',
+    forgetGone: (days: number) =>
+      `O fornecedor perde todos os totais desta instalação: ${days} ${plural(days, 'dia', 'dias')}. Gráficos e previsões recomeçam do zero.`,
     forgetStays: 'Licenças e autorização não mudam.',
     forgotten: 'O uso foi apagado.',
     releaseTitle: (name: string) => `Devolver o id de ${name}?`,
@@ -668,6 +677,7 @@ export const ptBr = {
     homologation: (peak: string, denied: string) =>
       `Homologação, que não conta: pico de ${peak}; recusados: ${denied}.`,
     notCounted: 'homologação, não conta',
+    dailyLog: 'Registro por dia (CSV)',
     lackingUnits: 'Unidades que faltaram',
     outside: 'fora do contrato',
     moveFirst: (units: string) => `Mova primeiro as unidades ociosas: ${units}.`,

@@ -1,13 +1,18 @@
 import { dayOf } from '@tranca/license-key'
-import { id as anyId, oneOf, optional, record as shape } from '@tranca/license-key/shape'
+import { id as anyId, integer, optional, record as shape } from '@tranca/license-key/shape'
 import type { Listing } from '@tranca/web/server'
-import type { Demand, UsageRow } from '../api/index.ts'
+import type { Demand, Question, UsageRow } from '../api/index.ts'
 import { record } from '../audit.ts'
+import { checkPeriod } from '../checks.ts'
 import { catalogOf } from '../contracts/catalog.ts'
+import { lockInstallation } from '../installations/authorize.ts'
+import { mostNeeded } from '../pages/demand-text.ts'
 import { unknown } from '../refusals.ts'
 import type { ActionRoutes, ListRoutes, ReadRoutes } from '../routes.ts'
 import { companyOf } from '../server/visit.ts'
 import type { Service } from '../service.ts'
+import type { Db } from '../store/store.ts'
+import { mustBeAsSeen } from '../versions.ts'
 import { demandsOf, lackingUnits, withHomologationApart } from './demands.ts'
 
 const DAY_MS = 86_400_000
@@ -16,7 +21,7 @@ const LISTED_DAYS = 90
 export const usageReads: Pick<ReadRoutes, 'demand' | 'customerDemand'> = {
   demand: {
     for: 'reader',
-    check: shape<{ days?: string }>({ days: optional(oneOf(['30', '90', '365'])) }),
+    check: shape<{ days?: string }>({ days: optional(checkPeriod) }),
     answer: async (visit, { days = '90' }) => ({
       products: await customerDemands(visit.service, companyOf(visit).customer, Number(days)),
     }),
@@ -51,20 +56,31 @@ export async function customerDemands(
   return demandsOf(await usageOf(service, customer, days), contracted, await catalogOf(db))
 }
 
+/** For how many days the store has the usage of an installation. */
+export async function usageDaysOf(db: Db, installation: string): Promise<number> {
+  const days = await db
+    .selectFrom('usage')
+    .select('day')
+    .distinct()
+    .where('installation', '=', installation)
+    .execute()
+  return days.length
+}
+
 export const usageActions: Pick<ActionRoutes, 'deleteUsage'> = {
   deleteUsage: {
     for: 'administrator',
-    check: shape({ installation: anyId }),
-    answer: async ({ service, email, company }, { installation }) => {
+    check: shape<Question<'deleteUsage'>>({
+      installation: anyId,
+      seen: optional(integer({ min: 0, max: Number.MAX_SAFE_INTEGER })),
+    }),
+    answer: async ({ service, email, company }, { installation, seen }) => {
       await service.store.change(async (tx) => {
         const { customer } = company!
-        const own = await tx
-          .selectFrom('installations')
-          .select('id')
-          .where('id', '=', installation)
-          .where('customer', '=', customer)
-          .executeTakeFirst()
-        if (own === undefined) throw unknown('installation', installation)
+        const found = await lockInstallation(tx, installation)
+        if (found?.installation.customer !== customer) throw unknown('installation', installation)
+        const days = await usageDaysOf(tx, installation)
+        mustBeAsSeen(`the usage of ${installation}`, 'seen', seen, days, { days })
         await tx.deleteFrom('usage').where('installation', '=', installation).execute()
         await record(tx, { by: email, action: 'deleteUsage', customer, target: installation }, service.now())
       })
@@ -97,12 +113,31 @@ const listing: Listing<UsageRow> = {
   },
 }
 
-export const usageLists: Pick<ListRoutes, 'usage'> = {
+export const usageLists: Pick<ListRoutes, 'usage' | 'demand'> = {
+  demand: {
+    for: 'reader',
+    hasPeriod: true,
+    listing: {
+      key: ({ product }) => product,
+      sort: '-denied',
+      keepsOrder: true,
+      columns: {
+        product: { of: ({ name }) => name, also: ({ product }) => String(product) },
+        contracted: { of: ({ contracted }) => contracted },
+        peak: { of: ({ peak }) => peak },
+        denied: { of: ({ denied }) => denied },
+        needed: { of: ({ neededFor99 }) => neededFor99 },
+      },
+    },
+    rows: async (visit, days = LISTED_DAYS) =>
+      mostNeeded(await customerDemands(visit.service, companyOf(visit).customer, days)),
+  },
   usage: {
     for: 'reader',
+    hasPeriod: true,
     listing,
-    rows: async (visit) => {
-      const rows = await usageOf(visit.service, companyOf(visit).customer, LISTED_DAYS)
+    rows: async (visit, days = LISTED_DAYS) => {
+      const rows = await usageOf(visit.service, companyOf(visit).customer, days)
       return rows.map(({ hours, features, utcOffsetMinutes, unitMs, ...row }) => row)
     },
   },

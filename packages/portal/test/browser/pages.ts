@@ -6,9 +6,11 @@ import t, { type Test } from 'tap'
 import { codeAt, stepAt } from '../../src/people/second-factor.ts'
 import { tryAccounts } from './accounts.ts'
 import { tryDialogs } from './dialogs.ts'
+import { tryExports } from './exports.ts'
 import { customerPages, deskPages } from './page-names.ts'
 import { emails, password, playScene } from './scene.ts'
 import { signIn } from './sign-in.ts'
+import { trySlips } from './slips.ts'
 
 // npm run test:browser: the pages of the portal in a real browser, with the real service behind them.
 
@@ -139,6 +141,10 @@ await t.test('the menu of a telephone closes when a page was chosen', async (t) 
   await page.getByRole('heading', { name: 'Chave de emergência' }).waitFor()
   await page.locator('#nav').waitFor({ state: 'hidden' })
 })
+
+await t.test('exports', (t) => tryExports(t, { scene, enter, go }))
+
+await t.test('slips', (t) => trySlips(t, { scene, enter, go }))
 
 await t.test('files and long texts', (t) => tryDialogs(t, { scene, enter, go }))
 

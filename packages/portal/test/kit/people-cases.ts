@@ -83,6 +83,9 @@ export async function peopleCases(t: Test, hands: Hands): Promise<void> {
     const { uri, secret } = await north.do('beginSecondFactor', {})
     t.equal(uri, `otpauth://totp/Example%20ERP%3Aadmin%40north.example?secret=${secret}&issuer=Example%20ERP`)
     const removal = { customer: 'north', email: admin, proof }
+    await clerk.do('removeCustomerPerson', { ...removal, email: 'guest@north.example' })
+    await t.rejects(clerk.do('removeCustomerPerson', removal), { code: 'lastAdministrator' })
+    await clerk.do('setFirstAdministrator', { customer: 'north', email, name: 'Tiago', proof })
     await clerk.do('removeCustomerPerson', removal)
     await t.rejects(clerk.do('removeCustomerPerson', removal), { code: 'unknown' })
     t.strictSame(
@@ -91,7 +94,10 @@ export async function peopleCases(t: Test, hands: Hands): Promise<void> {
     )
     const { history } = await clerk.ask('customer', { customer: 'north' })
     t.strictSame(
-      history.slice(0, 2).map(({ action, target }) => `${action} ${target}`),
+      history
+        .filter(({ target }) => target === admin)
+        .slice(0, 2)
+        .map(({ action, target }) => `${action} ${target}`),
       [`removePerson ${admin}`, `resetSecondFactor ${admin}`],
     )
   })

@@ -2,7 +2,7 @@ import { AreaField, Badge, Empty, Meter, Notice, Pairs, Panel, Rows, SelectField
 import { useState } from 'preact/hooks'
 import type { Installation, RouteAnswer } from '../../api/index.ts'
 import { act, to, usePortal } from '../context.ts'
-import { mostImportant } from '../installation-text.ts'
+import { mostImportant, todayOf } from '../installation-text.ts'
 import { KeyGiven } from '../key-given.tsx'
 import { PageHead } from '../page-head.tsx'
 import type { PageProps } from '../page-props.ts'
@@ -22,7 +22,9 @@ export function EmergencyPage({ query }: PageProps) {
       ({ validUntil, state }) => validUntil && !['released', 'revoked'].includes(state),
     ) ?? []
   const one = able.find(({ id }) => id === chosen) ?? mostImportant(able)
-  const today = format.day(nowMs())
+  const today = one === undefined ? format.day(nowMs()) : format.calendarDay(todayOf(one, nowMs()))
+  const isToday = (installation: string, day: string) =>
+    value?.installations.some((each) => each.id === installation && todayOf(each, nowMs()) === day) === true
   return (
     <>
       <PageHead title={words.title} aside={words.onlyToday} />
@@ -48,7 +50,7 @@ export function EmergencyPage({ query }: PageProps) {
               all={able}
               today={today}
               hasToday={value.issued.some(
-                ({ installation, day }) => installation === one.id && isToday(day, nowMs()),
+                ({ installation, day }) => installation === one.id && isToday(installation, day),
               )}
               onChoose={setChosen}
             />
@@ -76,7 +78,7 @@ export function EmergencyPage({ query }: PageProps) {
                         {byPhone && ` (${words.byPhone})`}
                         <span class="sub">{reason}</span>
                       </>,
-                      isToday(day, nowMs()) ? (
+                      isToday(installation, day) ? (
                         <Badge tone="emergency">{words.today}</Badge>
                       ) : (
                         <Badge tone="idle">{words.over}</Badge>
@@ -91,11 +93,6 @@ export function EmergencyPage({ query }: PageProps) {
       )}
     </>
   )
-}
-
-/** On the calendar of this machine: only a hint, the key knows its own zone. */
-function isToday(day: string, nowMs: number): boolean {
-  return new Intl.DateTimeFormat('sv-SE').format(nowMs) === day
 }
 
 const situations = ['up', 'down'] as const
@@ -121,11 +118,15 @@ function Make({
   const [given, setGiven] = useState<RouteAnswer<'emergency'>>()
   const mayAsk = me.company?.role !== 'reader'
   const { used, left, next } = one.emergency
+  const { nowMs } = useLive()
+  const isEnded = !hasToday && one.contractUntil < todayOf(one, nowMs())
   const count = hasToday
     ? words.exists
-    : left > 0
-      ? words.willBe(used + 1, used + left)
-      : words.noneLeft(next ? format.calendarDay(next) : '')
+    : isEnded
+      ? words.ended
+      : left > 0
+        ? words.willBe(used + 1, used + left)
+        : words.noneLeft(next ? format.calendarDay(next) : '')
   const submit = async (event: SubmitEvent) => {
     event.preventDefault()
     if (reason.trim() === '') return setProblem({ at: 'reason', text: words.reasonMissing })
@@ -184,12 +185,12 @@ function Make({
         />
         {problem !== undefined && problem.at === undefined && <Notice tone="bad" title={problem.text} />}
         <Notice tone="emergency" title={count}>
-          <p>{words.again}</p>
+          {!isEnded && <p>{words.again}</p>}
         </Notice>
       </div>
       <div class="dialog-foot">
         {!mayAsk && <span class="left">{words.notReader}</span>}
-        <button class="button main" type="submit" disabled={!mayAsk}>
+        <button class="button main" type="submit" disabled={!mayAsk || isEnded}>
           {words.action}
         </button>
       </div>

@@ -5,7 +5,7 @@ import { AskDialog } from '../ask-dialog.tsx'
 import { act, read, to, usePortal } from '../context.ts'
 import { saveFile } from '../files.ts'
 import { HistoryPanel } from '../history.tsx'
-import { unitsText } from '../installation-text.ts'
+import { sizeText, unitsText } from '../installation-text.ts'
 import { LentPanel } from '../lent-panel.tsx'
 import { MissedNotice } from '../missed-notice.tsx'
 import { NewIdDialog } from '../new-id.tsx'
@@ -360,7 +360,7 @@ function useLossWords({ loss: { left, held }, units }: RouteAnswer<'installation
 }
 
 function ActionDialog({
-  one,
+  one: latest,
   action,
   onMade,
   onClose,
@@ -370,9 +370,13 @@ function ActionDialog({
   onMade: (made: NewInstallation) => void
   onClose: () => void
 }) {
-  const { texts, refresh } = usePortal()
+  const { texts, format, refresh } = usePortal()
   const words = texts.installations
+  // The page reloads behind the dialog, which keeps showing what its action will name.
+  const [one] = useState(latest)
   const installation = one.id
+  const shown = { installation, seen: one.revision }
+  const size = sizeText(one, { texts, format })
   const loss = useLossWords(one)
   const done = (title: string) => {
     onClose()
@@ -404,7 +408,7 @@ function ActionDialog({
         title={words.newCodeTitle(one.alias)}
         will={[{ tone: 'info', text: words.newCodeWill }]}
         action={words.newCode}
-        onAction={async () => renew(await act('newCode', { installation }))}
+        onAction={async () => renew(await act('newCode', shown))}
         onClose={onClose}
       />
     )
@@ -413,6 +417,7 @@ function ActionDialog({
     return (
       <AskDialog
         title={words.moveTitle(one.alias)}
+        sub={size}
         will={[
           { tone: 'bad', text: words.moveBlocks(one.id) },
           { tone: 'ok', text: words.moveKeeps },
@@ -422,7 +427,7 @@ function ActionDialog({
         back={words.keep}
         action={words.actionLabels.move}
         danger
-        onAction={async () => renew(await act('moveInstallation', { installation }))}
+        onAction={async () => renew(await act('moveInstallation', shown))}
         onClose={onClose}
       />
     )
@@ -432,14 +437,14 @@ function ActionDialog({
       <AskDialog
         title={words.forgetTitle(one.alias)}
         will={[
-          { tone: 'bad', text: words.forgetGone },
+          { tone: 'bad', text: words.forgetGone(one.usageDays) },
           { tone: 'info', text: words.forgetStays },
         ]}
         back={words.keep}
         action={words.forget}
         danger
         onAction={async () => {
-          await act('deleteUsage', { installation })
+          await act('deleteUsage', { installation, seen: one.usageDays })
           done(words.forgotten)
         }}
         onClose={onClose}
@@ -450,12 +455,13 @@ function ActionDialog({
     return (
       <AskDialog
         title={words.releaseTitle(one.alias)}
+        sub={size}
         will={[{ tone: 'bad', text: words.releaseEnds(one.cluster ?? words.noCluster) }, ...loss]}
         back={words.keep}
         action={words.actionLabels.release}
         danger
         onAction={async () => {
-          await act('releaseInstallation', { installation })
+          await act('releaseInstallation', shown)
           done(words.released(one.alias))
         }}
         onClose={onClose}
@@ -471,7 +477,7 @@ function ActionDialog({
       ]}
       action={words.keepThis}
       onAction={async () => {
-        await act('resolveDuplicate', { installation, keep: action.keep })
+        await act('resolveDuplicate', { ...shown, keep: action.keep })
         done(words.resolved)
       }}
       onClose={onClose}

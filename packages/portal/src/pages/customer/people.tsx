@@ -3,6 +3,7 @@ import { useState } from 'preact/hooks'
 import type { CustomerRole, PortalPerson } from '../../api/index.ts'
 import { AskDialog } from '../ask-dialog.tsx'
 import { act, usePortal } from '../context.ts'
+import { isLastAdministrator } from '../last-administrator.ts'
 import { PageHead } from '../page-head.tsx'
 import { Trouble } from '../trouble.tsx'
 import { useRead } from '../use-read.ts'
@@ -21,6 +22,7 @@ export function PeoplePage() {
   const { value, trouble } = useRead('people', {})
   const [asked, setAsked] = useState<Asked>()
   const isAdministrator = me.company?.role === 'administrator'
+  const isLast = asked?.action === 'remove' && isLastAdministrator(asked.person, value?.people ?? [])
   const close = () => setAsked(undefined)
   const done = (title: string, text?: string) => {
     close()
@@ -128,9 +130,13 @@ export function PeoplePage() {
       {asked?.action === 'remove' && (
         <AskDialog
           title={words.removeTitle(asked.person.name)}
-          will={[{ tone: 'warn', text: words.removeWill }]}
+          will={[
+            isLast
+              ? { tone: 'bad', text: texts.access.lastAdministrator }
+              : { tone: 'warn', text: words.removeWill },
+          ]}
           back={words.keep}
-          action={words.actionLabels.remove}
+          action={isLast ? undefined : words.actionLabels.remove}
           danger
           onAction={async () => {
             await act('removePerson', { email: asked.person.email, seen: asked.person.role })

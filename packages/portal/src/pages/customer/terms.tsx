@@ -46,6 +46,8 @@ function Terms({ eula, state }: { eula: Eula; state: EulaState }) {
   const isWrong = hasSize && !/^[1-9]\d*$/.test(typed)
   /** Of the answer that the fields show. */
   const [version, setVersion] = useState(state.version ?? '')
+  const about = { eula: eula.id, version, language: format.language }
+  const lines = optionalLines(eula.optional, size.consent)
   const show = ({ acceptance, version = '' }: EulaState) => {
     setChoices({ ...acceptance?.choices })
     setTyped(String(acceptance?.employees ?? ''))
@@ -60,7 +62,13 @@ function Terms({ eula, state }: { eula: Eula; state: EulaState }) {
     if (isWrong) return
     setProblem('')
     try {
-      const answer = { eula: eula.id, version, choices, ...(hasSize && { employees: Number(typed) }) }
+      // An earlier answer may have an option that only the text in the other language has.
+      const shown = Object.entries(choices).filter(([id]) => lines.some((line) => line.id === id))
+      const answer = {
+        ...about,
+        choices: Object.fromEntries(shown),
+        ...(hasSize && { employees: Number(typed) }),
+      }
       show(await act('acceptEula', answer).catch(showNewer))
       toast(words.accepted, me.lacksMail ? undefined : words.mailed(me.email))
       onMe(await read('me', {}))
@@ -118,7 +126,7 @@ function Terms({ eula, state }: { eula: Eula; state: EulaState }) {
           )}
           <fieldset class="choices" disabled={!mayAccept}>
             <legend class="label">{words.optional}</legend>
-            {optionalLines(eula.optional, size.consent).map(({ id, text }) => (
+            {lines.map(({ id, text }) => (
               <label class="choice" key={id}>
                 <input
                   type="checkbox"
@@ -163,7 +171,7 @@ function Terms({ eula, state }: { eula: Eula; state: EulaState }) {
             ]}
             action={words.decline}
             onAction={async () => {
-              show(await act('declineEula', { eula: eula.id, version }).catch(showNewer))
+              show(await act('declineEula', about).catch(showNewer))
               setDeclining(false)
               toast(words.declined)
               refresh()

@@ -2,7 +2,8 @@ import { Curve, changeQuery, Empty, type Line, Meter, Pairs, Panel, TextField } 
 import { useMemo, useState } from 'preact/hooks'
 import type { Demand } from '../../api/index.ts'
 import { to, usePortal } from '../context.ts'
-import { DemandPanel, idleText, mostNeeded } from '../demand-panel.tsx'
+import { DemandPanel } from '../demand-panel.tsx'
+import { idleText, mostNeeded } from '../demand-text.ts'
 import { FeaturesPanel } from '../features-panel.tsx'
 import { ExportLink, PageHead } from '../page-head.tsx'
 import type { PageProps } from '../page-props.ts'
@@ -34,7 +35,8 @@ export function UsagePage({ query }: PageProps) {
             </button>
           ))}
         </fieldset>
-        <ExportLink list="usage" query={new URLSearchParams()} />
+        <ExportLink list="usage" query={new URLSearchParams({ days })} label={words.dailyLog} />
+        <ExportLink list="demand" query={new URLSearchParams({ days })} />
       </PageHead>
       <Trouble error={trouble} />
       {value &&

@@ -1,7 +1,7 @@
 import { MIB, readUpload } from '@tranca/tool/saved-text'
-import { Dialog, Empty, Notice, Pairs, Panel, Rows, TextField, toast } from '@tranca/web'
+import { Dialog, Empty, Notice, Pairs, Panel, Problem, Rows, TextField, toast } from '@tranca/web'
 import { useState } from 'preact/hooks'
-import type { RouteAnswer } from '../../api/index.ts'
+import type { RouteAnswer, StoppedContract } from '../../api/index.ts'
 import { act, read, usePortal } from '../context.ts'
 import { saveFile } from '../files.ts'
 import { More } from '../more.tsx'
@@ -10,6 +10,7 @@ import { isChangedMeanwhile, refusalText } from '../refusal-text.ts'
 import { Trouble } from '../trouble.tsx'
 import { useRead } from '../use-read.ts'
 import { namesIn } from './catalog-names.ts'
+import { fieldErrorText } from './import-error.ts'
 
 /** Products and features that contracts are made of. */
 export function CatalogPage() {
@@ -101,20 +102,31 @@ function PublishDialog({ onClose }: { onClose: () => void }) {
   }>()
   const [found, setFound] = useState<RouteAnswer<'publishCatalog'>>()
   const [problem, setProblem] = useState<string>()
+  const [stopped, setStopped] = useState<{
+    readonly contracts: readonly StoppedContract[]
+    readonly count: number
+  }>()
   const look = async (file: File | undefined) => {
     setFound(undefined)
     setProblem(undefined)
+    setStopped(undefined)
     if (file === undefined) return
     try {
       const text = await readUpload(file, { sizeMax: 4 * MIB })
       const { current, text: before } = await read('catalog', {})
-      const answer = await act('publishCatalog', { text, preview: true })
+      const answer = await act('publishCatalog', { text, preview: true }).catch((error: unknown) => {
+        if (!isInvalid(error) || !Array.isArray(error.fields.contracts)) throw error
+        setStopped({ contracts: error.fields.contracts, count: Number(error.fields.count) })
+        return undefined
+      })
       setSeen({ file, text, version: current?.version ?? 0, names: namesIn([before, text]) })
       setFound(answer)
     } catch (error) {
-      setProblem(refusalText(error, texts, format))
+      setProblem(isInvalid(error) ? fieldErrorText(error.fields, texts) : refusalText(error, texts, format))
     }
   }
+  const causeOf = ({ cause, product }: StoppedContract) =>
+    words.stopCauses[cause](`${seen?.names.get(`product ${product}`) ?? ''} (${product})`.trim())
   return (
     <Dialog
       title={words.publish}
@@ -126,6 +138,8 @@ function PublishDialog({ onClose }: { onClose: () => void }) {
         try {
           await act('publishCatalog', { text: seen!.text, version: seen!.version })
         } catch (error) {
+          // A contract that was saved after the preview may not fit the catalog.
+          if (isInvalid(error)) return look(seen!.file)
           if (isChangedMeanwhile(error)) await look(seen!.file)
           throw new Error(refusalText(error, texts, format))
         }
@@ -142,6 +156,21 @@ function PublishDialog({ onClose }: { onClose: () => void }) {
         error={problem}
         onChange={(event) => void look(event.currentTarget.files?.[0])}
       />
+      {stopped && (
+        <Notice tone="bad" title={words.stops(stopped.count)}>
+          <p>{words.stopsHint}</p>
+          <ul class="dots">
+            {[...Map.groupBy(stopped.contracts, causeOf)].map(([cause, contracts]) => (
+              <li key={cause}>
+                {contracts.map(({ contract }) => contract).join(', ')}: {cause}
+              </li>
+            ))}
+            {stopped.count > stopped.contracts.length && (
+              <li>{words.more(stopped.count - stopped.contracts.length)}</li>
+            )}
+          </ul>
+        </Notice>
+      )}
       {found &&
         (found.changes.length === 0 ? (
           <Empty title={words.same} />
@@ -171,3 +200,5 @@ function PublishDialog({ onClose }: { onClose: () => void }) {
 }
 
 const shownMax = 20
+
+const isInvalid = (error: unknown): error is Problem => error instanceof Problem && error.kind === 'invalid'

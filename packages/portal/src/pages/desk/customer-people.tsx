@@ -3,6 +3,7 @@ import { useState } from 'preact/hooks'
 import type { CustomerCase, PortalPerson } from '../../api/index.ts'
 import { AskDialog } from '../ask-dialog.tsx'
 import { act, usePortal } from '../context.ts'
+import { isLastAdministrator } from '../last-administrator.ts'
 import { ResetDialog } from './reset-dialog.tsx'
 
 /** The people of a customer. The vendor's staff helps those who have lost a telephone, and removes those who have left. */
@@ -23,8 +24,7 @@ export function CustomerPeople({ customer: { id, people } }: { customer: Custome
       {label}
     </button>
   )
-  const administrators = people.filter(({ role }) => role === 'administrator')
-  const isLast = removing?.role === 'administrator' && administrators.length === 1
+  const isLast = removing !== undefined && isLastAdministrator(removing, people)
   return (
     <Panel title={words.people}>
       {people.length === 0 ? (
@@ -64,12 +64,13 @@ export function CustomerPeople({ customer: { id, people } }: { customer: Custome
         <AskDialog
           title={common.removeTitle(removing.name)}
           will={[
-            ...(isLast ? [{ tone: 'bad', text: access.lastAdministrator } as const] : []),
-            { tone: 'warn', text: common.removeWill },
+            isLast
+              ? { tone: 'bad', text: access.lastAdministrator }
+              : { tone: 'warn', text: common.removeWill },
           ]}
-          fields={[{ name: 'proof', label: access.removeProof, hint: words.proofHint }]}
+          fields={isLast ? [] : [{ name: 'proof', label: access.removeProof, hint: words.proofHint }]}
           back={common.keep}
-          action={common.actionLabels.remove}
+          action={isLast ? undefined : common.actionLabels.remove}
           danger
           onAction={async ({ proof = '' }) => {
             await act('removeCustomerPerson', {

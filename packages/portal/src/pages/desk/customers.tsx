@@ -2,7 +2,8 @@ import { Badge, Empty, go, Pairs, Panel, Rows, SearchField, Two, toast, useLive 
 import { useState } from 'preact/hooks'
 import { AskDialog } from '../ask-dialog.tsx'
 import { act, to, usePortal } from '../context.ts'
-import { DemandPanel, mostNeeded } from '../demand-panel.tsx'
+import { DemandPanel } from '../demand-panel.tsx'
+import { mostNeeded } from '../demand-text.ts'
 import { FeaturesPanel } from '../features-panel.tsx'
 import { HistoryPanel } from '../history.tsx'
 import { ExportLink, PageHead } from '../page-head.tsx'
@@ -17,6 +18,7 @@ import { emptyForm } from './contract-form.ts'
 import { CustomerPeople } from './customer-people.tsx'
 import { LinkDialog } from './link-dialog.tsx'
 import { DeskTable } from './list-page.tsx'
+import { MergeDialog } from './merge-dialog.tsx'
 
 export function CustomersPage({ query }: PageProps) {
   const id = query.get('id')
@@ -323,26 +325,7 @@ function One({ id }: { id: string }) {
         />
       )}
       {invited && <LinkDialog of={{ email: invited }} onClose={() => setInvited(undefined)} />}
-      {action === 'merge' && (
-        <AskDialog
-          title={words.mergeTitle(one.name)}
-          will={[
-            { tone: 'bad', text: words.mergeGone(one.name) },
-            { tone: 'info', text: words.mergeMoves },
-          ]}
-          fields={[{ name: 'into', label: words.into, hint: words.intoHint }]}
-          action={words.merge}
-          danger
-          onAction={async ({ into = '' }) => {
-            await act('mergeCustomers', { from: id, into })
-            close()
-            refresh()
-            toast(words.merged)
-            go(to('desk/customers', { id: into }))
-          }}
-          onClose={close}
-        />
-      )}
+      {action === 'merge' && <MergeDialog customer={one} onClose={close} />}
     </>
   )
 }

@@ -2,6 +2,7 @@ import { AreaField, Badge, Notice, Panel, TextField, useLive } from '@tranca/web
 import { useEffect, useState } from 'preact/hooks'
 import type { DeskInstallation, RouteAnswer } from '../../api/index.ts'
 import { act, listPath, server, usePortal } from '../context.ts'
+import { todayOf } from '../installation-text.ts'
 import { KeyGiven } from '../key-given.tsx'
 import { PageHead } from '../page-head.tsx'
 import type { PageProps } from '../page-props.ts'
@@ -96,6 +97,8 @@ function Issue({ first, onIssue }: { first: string; onIssue: () => void }) {
   const [problem, setProblem] = useState<{ readonly at?: Field; readonly text: string }>()
   const [made, setMade] = useState<RouteAnswer<'emergencyByPhone'>>()
   const found = useInstallation(values.installation)
+  const { nowMs } = useLive()
+  const isEnded = found !== undefined && found.contractUntil < todayOf(found, nowMs())
   const mayIssue = me.desk !== 'reader'
   const submit = async (event: SubmitEvent) => {
     event.preventDefault()
@@ -131,7 +134,7 @@ function Issue({ first, onIssue }: { first: string; onIssue: () => void }) {
             <TextField {...field('installation')} placeholder="TR-XXXX-XXXX-XXXX-XXXX" autocomplete="off" />
             {found && (
               <Notice
-                tone={found.emergency.left > 0 ? 'info' : 'bad'}
+                tone={found.emergency.left > 0 && !isEnded ? 'info' : 'bad'}
                 title={`${found.customerName}, ${found.alias}`}
               >
                 <p>
@@ -144,6 +147,7 @@ function Issue({ first, onIssue }: { first: string; onIssue: () => void }) {
                         found.emergency.next ? format.calendarDay(found.emergency.next) : '',
                       )}
                 </p>
+                {isEnded && <p>{texts.emergency.ended}</p>}
               </Notice>
             )}
             <TextField {...field('caller')} autocomplete="off" />

@@ -84,7 +84,9 @@ export function EulasPage() {
           )}
         </div>
       )}
-      {isPublishing && <PublishDialog onClose={() => setPublishing(false)} />}
+      {isPublishing && value && (
+        <PublishDialog customers={value.customers} onClose={() => setPublishing(false)} />
+      )}
     </>
   )
 }
@@ -92,7 +94,7 @@ export function EulasPage() {
 const shownMax = 200
 const languages = ['pt-BR', 'en'] as const
 
-function PublishDialog({ onClose }: { onClose: () => void }) {
+function PublishDialog({ customers, onClose }: { customers: number; onClose: () => void }) {
   const { texts, refresh } = usePortal()
   const { nowMs } = useLive()
   const words = texts.eulas
@@ -100,6 +102,7 @@ function PublishDialog({ onClose }: { onClose: () => void }) {
     <AskDialog
       title={words.publish}
       sub={words.publishSub}
+      will={[{ tone: 'warn', text: words.publishWill(customers) }]}
       fields={[
         { name: 'version', label: words.version, hint: words.versionHint, sizeMax: 40 },
         {

@@ -28,9 +28,9 @@ export function ExtraUnitsDialog({ details, removed, onClose }: ExtraUnitsDialog
     if (!removed && (!isWhole || form.validFrom === '' || form.validUntil < form.validFrom))
       throw new Error(words.wrong)
     const before = details.licenses.extraUnits ?? []
-    const rows = removed
-      ? before.filter((row) => JSON.stringify(row) !== JSON.stringify(removed))
-      : [...before, { ...form, quantity: Number(form.quantity) }]
+    const at = before.findIndex((row) => JSON.stringify(row) === JSON.stringify(removed))
+    if (removed && at < 0) throw new Error(words.changed)
+    const rows = removed ? before.toSpliced(at, 1) : [...before, { ...form, quantity: Number(form.quantity) }]
     try {
       const contracts = [contractWith(details, rows)]
       await act('importContracts', { contracts, keepOverdraft: true, version: details.version })
@@ -67,6 +67,7 @@ export function ExtraUnitsDialog({ details, removed, onClose }: ExtraUnitsDialog
             format.calendarDay(removed.validFrom),
             format.calendarDay(removed.validUntil),
           )}
+          : {format.number(removed.quantity)}
         </p>
       ) : (
         <div class="cols-2">

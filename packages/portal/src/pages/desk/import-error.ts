@@ -21,8 +21,29 @@ export function importErrorText(
     line === undefined
       ? words.inJson(contract + 1, field.replace(/^[^.]+\./, ''))
       : words.inTable(line, column)
+  return wrongValueText(
+    where,
+    refusal,
+    words,
+    Object.hasOwn(words.expected, column) ? words.expected[column] : undefined,
+  )
+}
+
+/** What the server has refused of a JSON file: the field, its value, and what is expected there. */
+export function fieldErrorText(
+  refusal: Readonly<Record<string, unknown>>,
+  { contracts: words }: Texts,
+): string {
+  const field = String(refusal.field)
+  return wrongValueText(['text', '(body)'].includes(field) ? words.file : field, refusal, words)
+}
+
+function wrongValueText(
+  where: string,
+  refusal: Readonly<Record<string, unknown>>,
+  words: Texts['contracts'],
+  expected = words.otherExpected(String(refusal.expected)),
+): string {
   const value = String(refusal.value).replace(/^"(.*)"$/, '$1')
-  const isKnown = Object.hasOwn(words.expected, column)
-  const expected = isKnown ? words.expected[column] : words.otherExpected(String(refusal.expected))
   return `${where}: ${value === 'absent' || value === '' ? words.absent : words.refused(value)} ${expected}`
 }

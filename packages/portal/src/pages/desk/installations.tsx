@@ -5,7 +5,7 @@ import { AskDialog } from '../ask-dialog.tsx'
 import { act, to, usePortal } from '../context.ts'
 import { CopyField } from '../copy-field.tsx'
 import { HistoryPanel } from '../history.tsx'
-import { unitsText } from '../installation-text.ts'
+import { sizeText, unitsText } from '../installation-text.ts'
 import { KeyGiven } from '../key-given.tsx'
 import { LentPanel } from '../lent-panel.tsx'
 import { MissedNotice } from '../missed-notice.tsx'
@@ -158,7 +158,7 @@ function One({ id }: { id: string }) {
   const [action, setAction] = useState<Action>()
   const [given, setGiven] = useState<KeyDownload>()
   const [code, setCode] = useState<RouteAnswer<'unblock'>>()
-  const [kept, setKept] = useState<Rival>()
+  const [kept, setKept] = useState<Rival & { readonly seen: string }>()
   if (one === undefined) {
     return (
       <>
@@ -215,7 +215,7 @@ function One({ id }: { id: string }) {
             rivals={one.rivals}
             foot={isSupervisor ? desk.duplicateFoot : texts.onlySupervisor}
             mayChoose={isSupervisor}
-            onKeep={setKept}
+            onKeep={(rival) => setKept({ ...rival, seen: one.revision })}
           />
         )}
         <div class="cols-2">
@@ -294,7 +294,7 @@ function One({ id }: { id: string }) {
           action={words.keepThis}
           onAction={async ({ reason = '' }) => {
             const keep = { keep: kept.rival, reason: reason.replaceAll(/\s*\n\s*/g, ' ') }
-            await act('settleDuplicate', { installation: id, ...keep })
+            await act('settleDuplicate', { installation: id, seen: kept.seen, ...keep })
             setKept(undefined)
             refresh()
             toast(words.resolved)
@@ -323,7 +323,7 @@ function One({ id }: { id: string }) {
 }
 
 function ActionDialog({
-  one,
+  one: latest,
   action,
   onGiven,
   onCode,
@@ -335,13 +335,15 @@ function ActionDialog({
   onCode: (code: RouteAnswer<'unblock'>) => void
   onClose: () => void
 }) {
-  const { texts, refresh } = usePortal()
+  const { texts, format, refresh } = usePortal()
   const words = texts.deskInstallations.actionLabels[action]
-  const installation = one.id
-  const [seen] = useState(one.revision)
+  // The page reloads behind the dialog, which keeps showing what its action will name.
+  const [one] = useState(latest)
+  const { id: installation, revision: seen } = one
   return (
     <AskDialog
       title={words.title(one.alias, one.customerName)}
+      sub={sizeText(one, { texts, format })}
       will={words.will.map(([tone, text]) => ({ tone, text }))}
       fields={[
         ...(action === 'extend'

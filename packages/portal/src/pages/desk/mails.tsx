@@ -8,8 +8,8 @@ import { refusalText } from '../refusal-text.ts'
 import { LinkDialog } from './link-dialog.tsx'
 import { DeskTable } from './list-page.tsx'
 
-const tones = { waiting: 'info', sent: 'ok', failed: 'bad' } as const
-const states = ['failed', 'waiting', 'sent'] as const
+const tones = { waiting: 'info', sent: 'ok', failed: 'bad', outdated: 'idle' } as const
+const states = ['failed', 'waiting', 'sent', 'outdated'] as const
 
 /** Letters to customers, and those that did not arrive. */
 export function MailsPage({ query }: PageProps) {

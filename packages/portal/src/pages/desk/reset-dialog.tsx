@@ -3,12 +3,12 @@ import { AskDialog } from '../ask-dialog.tsx'
 import { act, usePortal } from '../context.ts'
 
 interface ResetDialogProps {
-  readonly person: { readonly email: string; readonly name: string }
+  readonly person: { readonly email: string; readonly name: string; readonly factor?: string }
   readonly onClose: () => void
 }
 
 /** Resets the second factor of somebody who has lost the telephone. */
-export function ResetDialog({ person: { email, name }, onClose }: ResetDialogProps) {
+export function ResetDialog({ person: { email, name, factor = 'none' }, onClose }: ResetDialogProps) {
   const { texts, refresh } = usePortal()
   const { access: words, customers } = texts
   return (
@@ -23,7 +23,7 @@ export function ResetDialog({ person: { email, name }, onClose }: ResetDialogPro
       action={words.reset}
       danger
       onAction={async ({ proof = '' }) => {
-        await act('resetSecondFactor', { email, proof })
+        await act('resetSecondFactor', { email, proof, seen: factor })
         onClose()
         refresh()
         toast(words.resetDone(name))

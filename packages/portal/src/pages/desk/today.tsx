@@ -12,6 +12,7 @@ import { SignedTermDialog } from './signed-term.tsx'
 
 /** The worst first. */
 const kinds: Readonly<Record<CaseKind, Tone>> = {
+  refreshFailed: 'bad',
   duplicate: 'bad',
   stillRunning: 'bad',
   heldUnits: 'warn',
@@ -66,7 +67,14 @@ export function TodayPage({ query }: PageProps) {
           const count = counts?.[kind] ?? 0
           // These are rare, and the others fill two rows.
           if (
-            ['stillRunning', 'heldUnits', 'restored', 'notInstalled', 'contractEnding'].includes(kind) &&
+            [
+              'refreshFailed',
+              'stillRunning',
+              'heldUnits',
+              'restored',
+              'notInstalled',
+              'contractEnding',
+            ].includes(kind) &&
             count === 0
           )
             return null
@@ -225,7 +233,11 @@ export function TodayPage({ query }: PageProps) {
           ]}
           action={words.close}
           onAction={async ({ answer = '' }) => {
-            await act('closeCase', { id: closing.id, answer: answer.replaceAll(/\s*\n\s*/g, ' ') })
+            await act('closeCase', {
+              id: closing.id,
+              seen: closing.revision,
+              answer: answer.replaceAll(/\s*\n\s*/g, ' '),
+            })
             setClosing(undefined)
             refresh()
             toast(words.closed)
