@@ -35,7 +35,11 @@ export const lanes = {
   vendor: {
     about: "the vendor's service, with PostgreSQL",
     usesShippedNode: true,
-    needs: { vendor: { about: "the vendor's service and its PostgreSQL", debian: true } },
+    needs: {
+      vendor: { about: "the vendor's service and its PostgreSQL", debian: true },
+      exim: { about: 'the mail server Exim', debian: true },
+      faketime: { about: "libfaketime, which moves a member's clock", debian: true },
+    },
   },
   erp: {
     about: "numbers in the transactions of a real database, and Tryton's own invoice scenarios",

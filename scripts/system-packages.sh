@@ -19,7 +19,7 @@
 #   keepalived, etcd, zookeeper, redis
 #                                       servers to measure against, and what their load programs are built with
 #
-# On a system with systemd, Debian starts a server when it installs it: PostgreSQL (vendor), nginx, etcd, Redis.
+# On a system with systemd, Debian starts a server when it installs it: PostgreSQL (vendor), nginx, Exim, etcd, Redis.
 set -euo pipefail
 PATH=$PATH:/usr/sbin:/sbin
 
@@ -146,9 +146,11 @@ for group in $(expand "$@"); do
       ;;
     redis) needed+=(redis-server:redis-server cc:gcc /usr/include/hiredis/hiredis.h:libhiredis-dev /usr/include/openssl/ssl.h:libssl-dev) ;;
     postgres) needed+=("$postgres") ;;
+    exim) needed+=(exim4:exim4-daemon-light) ;;
+    faketime) needed+=("$(ls /usr/lib/*/faketime/libfaketimeMT.so.1 2>/dev/null || echo /none)":libfaketime) ;;
     vendor) needed+=("$postgres" openssl:openssl nginx:nginx-light) ;;
     *)
-      echo "system packages: no group is called $group; there are base, hardware, browser, windows, package, production, container, cloud, ansible, cluster, clients, databases, vendor, system, drills, erp-table, tryton, odoo, install, python, curl, openssl, nginx, rsyslog, slapd, java, dotnet, network, tpm, systemd, xmllint, keepalived, postgres, etcd, zookeeper and redis" >&2
+      echo "system packages: no group is called $group; there are base, hardware, browser, windows, package, production, container, cloud, ansible, cluster, clients, databases, vendor, system, drills, erp-table, tryton, odoo, install, python, curl, openssl, nginx, rsyslog, slapd, java, dotnet, network, tpm, systemd, xmllint, exim, faketime, keepalived, postgres, etcd, zookeeper and redis" >&2
       exit 2
       ;;
   esac
