@@ -1,6 +1,7 @@
 // The exports of this file are only for the other packages of this project. They may change with any release.
 
 export { countBetween, prefixOf } from '@tranca/protocol/internal'
+export { valueIn } from '@tranca/protocol/internal/numbers'
 export type { DetachedSession, NodeHealth } from './admin/admin.ts'
 export { lockLeaseOver } from './admin/admin-lease.ts'
 export {
@@ -24,7 +25,7 @@ export { scopedName } from './locks/scoped-name.ts'
 export { HOLDER_LOST } from './numbers/chain.ts'
 export type { AnyRequest } from './operations.ts'
 export { checkEncodable } from './operations.ts'
-export { looseCode, type Spec, valueIn } from './reconcile/cells.ts'
+export { looseCode, type Spec } from './reconcile/cells.ts'
 export {
   type Compared,
   type CounterState,

@@ -8,7 +8,8 @@ import {
   splitPeriodPrefix,
   withScope,
 } from '@tranca/protocol/internal'
-import { looseCode, periodOf, type Spec, textOfDate, valueIn } from './cells.ts'
+import { valueIn } from '@tranca/protocol/internal/numbers'
+import { looseCode, periodOf, type Spec, textOfDate } from './cells.ts'
 import { quoted, ReconcileError } from './error.ts'
 import { copyOf, documentsMax, STATUS_WEIGHT } from './memory.ts'
 import { type Pile, StatusRows } from './pile.ts'

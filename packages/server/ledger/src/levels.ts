@@ -30,3 +30,10 @@ export const SECOND_DATABASE_LEVEL = 10
  * be exported, the gaps of a restore get the date of its backup, and `replace` also declares the numbers of a jump.
  */
 export const GAP_RULES_LEVEL = 10
+
+/**
+ * From this feature level on, the fields `seen` and `keepsAdmin` count, `notHeld` names the holders of other sessions, a
+ * new user of the web pages must differ from all others in more than case, and a held counter cannot be set below a
+ * number of a database.
+ */
+export const ADMIN_GUARDS_LEVEL = 10

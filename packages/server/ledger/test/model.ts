@@ -677,7 +677,17 @@ export class Model {
         const permits = kind === 'semaphore' ? this.permits.filter(isMeant('m')) : []
         const codes = kind === 'code' ? this.codes.filter(isMeant('')) : []
         const ended = [...locks, ...permits, ...codes]
-        if (ended.length === 0) return refuse('notHeld', { name: plain })
+        if (ended.length === 0) {
+          const holders = {
+            lock: () => this.lockHolders(`l${key(plain)}`),
+            semaphore: () => this.permitHolders(`m${key(plain)}`),
+            code: () => this.codes.filter((c) => c.name === key(plain)).map((c) => this.codeHolder(c)),
+          }[kind]()
+          return refuse('notHeld', {
+            name: plain,
+            ...(holders.length > 0 && { holders, holderCount: holders.length }),
+          })
+        }
         this.locks = this.locks.filter((h) => !locks.includes(h))
         this.permits = this.permits.filter((h) => !permits.includes(h))
         this.codes = this.codes.filter((h) => !codes.includes(h))

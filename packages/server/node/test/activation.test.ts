@@ -612,7 +612,9 @@ await t.test('a key works only on the cluster that has the id, and ends with its
   const install = { op: 'key.install', file, dryRun: false, force: false } as const
   const thief = new Cluster(network, clock, { name: 'thief' })
   t.match(await thief.ask(install), { cause: 'notActivated' })
-  t.match(await erp.ask({ op: 'activation.release' }), { ok: true })
+  t.match(await erp.ask({ op: 'activation.release', seen: 'TR-OTHER' }), { cause: 'changedMeanwhile' })
+  const seen = String(erp.read({ op: 'activation.get' }).installationId)
+  t.match(await erp.ask({ op: 'activation.release', seen }), { ok: true })
   await pass(2 * DAY_MS, erp)
   t.match(erp.validity, { state: 'restricted', reason: 'released' })
   t.equal(erp.read({ op: 'activation.get' }).state, 'released')

@@ -245,11 +245,12 @@ t.test('a holder of many stuck locks takes one place, and hides no other holder'
   block('report', 1)
   const { count, locks } = examinationFor('any', member.part.examine()).stuckLocks!
   t.equal(count, 466)
+  const tokens = items.slice(1).map((_, at) => locks[1]!.holder.token + 1 + at)
   t.strictSame(
     locks.map(({ name, more }) => [name, more]),
     [
       ['import0', { count: 399 }],
-      ['order0', { count: 64, names: items.slice(1) }],
+      ['order0', { count: 64, names: items.slice(1), tokens }],
       ['report0', undefined],
     ],
   )

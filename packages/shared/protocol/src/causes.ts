@@ -16,7 +16,7 @@ export const ledgerCauses = {
   lockDelay: 'The last holder died, and the lock-delay is not over yet. `{name, remainingMs}`',
   notHolder:
     'The owner does not hold the name, or the token is not the token of this owner. `{name, holders}`, and the fields of a lease as for `held`.',
-  notHeld: 'Nobody holds the name. `{name}`',
+  notHeld: 'Nobody holds the name. `{name}`. With `holders`: only other sessions than the given one hold it.',
   upgrade: 'The owner shares the lock with others. It cannot make the lock exclusive now.',
   codesExceeded: 'The owner or its session has reached the limit of codes, `codesMax`. `{max}`',
   codeHeld: 'Another owner has the code. `{code, holder}`',
@@ -101,6 +101,9 @@ export const ledgerCauses = {
   credentialsExceeded:
     'The list is full: of names, or of certificates and tokens of this name. `{max, name?}`',
   versionDiffers: 'Somebody else has changed the data since it was read.',
+  changedMeanwhile:
+    'What the request has `seen` is no longer so, and nothing was done. `what` is `holders`, `unit`, `session`, `named`, `share`, `user`, `counter`, `filing`, `key` or `installation`. The other fields say what is there now.',
+  lastAdmin: 'The person is the only one with the role `admin`. `{name}`',
   keyOlder: 'The key is older than an installed key.',
   keyForOther: 'The key is for another installation.',
   keyExpired: 'The key is no longer valid, or it is for another day.',

@@ -37,6 +37,15 @@ function afterFailover() {
   return erp
 }
 
+t.test('nobody releases a held counter below a number that its database has', async (t) => {
+  const erp = afterRestore(TABLE)
+  const nf = { owner: 'u', name: 'nf', scope: { company: '01', branch: '' }, reason: 'restored' }
+  const set = (value: string) => erp.send({ op: 'sequence.set', ...nf, value })
+  t.throws(() => set('000008'), { code: 'backwards', detail: { stored: '000010' } })
+  set('000010')
+  t.equal(erp.post('nf', 1, TABLE), 11)
+})
+
 t.test('a script releases what a client vouches for, and only a person opens the namespaces', async (t) => {
   const erp = afterRestore(TABLE, { lost: (one) => one.post('cte', 3, TABLE) })
   t.equal(erp.post('cte', 1, TABLE), 'sequenceHeld')

@@ -52,6 +52,16 @@ export function resetSurveys({ databases }: Sequences, affected: Iterable<Databa
   }
 }
 
+/** Returns the largest number of a held counter that a survey has found in a table `tranca_numbers`, or ''. */
+export function largestSurveyed({ databases }: Sequences, held: NewCounter): string {
+  const key = tableKeyOf(held)
+  return databases
+    .in(namespaceOf(held.sequenceKey))
+    .filter(({ value }) => value.aliasOf === undefined)
+    .map(({ value }) => value.survey?.counters.find(({ counter }) => counter === key)?.used.at(-1)?.to ?? '')
+    .reduce((one, other) => (other > one ? other : one), '')
+}
+
 export function askForSurveys({ databases }: Sequences, namespace: string): void {
   for (const database of databases.in(namespace)) databases.change(database, { isAsked: true })
 }

@@ -2,6 +2,7 @@ import { expect } from '@tranca/messages'
 import { COOL_DOWN_MS_MAX, REASON_LENGTH_MAX } from '../limits.ts'
 import type { SessionCommand } from '../operation.ts'
 import { type Found, invalid, refuse } from '../result.ts'
+import { changedMeanwhile, seenIn } from '../seen.ts'
 import { LicenseRequest } from './asked.ts'
 import { isWhole } from './checkout.ts'
 import { CoolDown, keyInNamespace } from './cool-down.ts'
@@ -16,27 +17,35 @@ import type { Pool } from './pool.ts'
 
 interface Looked extends Found {
   readonly grant: Grant
+  /** The grant, and those that share its unit in the caller's namespaces. */
+  readonly ending: readonly Grant[]
 }
 
 export const licenseForceRelease: SessionCommand<'license.forceRelease', Looked> = {
-  look({ licenses }, session, { grant: id, coolDownMs, reason }) {
+  look({ licenses, core }, session, request) {
+    const { grant: id, coolDownMs, reason } = request
     if (!isWhole(coolDownMs, 0, COOL_DOWN_MS_MAX))
       return invalid('coolDownMs', coolDownMs, expect('range', { min: 0, max: COOL_DOWN_MS_MAX }))
     if (typeof reason !== 'string' || reason.length < 1 || reason.length > REASON_LENGTH_MAX) {
       return invalid('reason', reason, expect('length', { min: 1, max: REASON_LENGTH_MAX }))
     }
     const grant = licenses.grants.table.get(id)
-    return grant === undefined || !session.mayUse(grant.owner.session.namespace)
-      ? refuse('unknownGrant', { grant: id })
-      : { ok: true, grant }
+    if (grant === undefined || !session.mayUse(grant.owner.session.namespace))
+      return refuse('unknownGrant', { grant: id })
+    const ending = grant.seat === undefined ? [grant] : []
+    for (let each = grant.seat?.firstGrant; each !== undefined; each = each.nextOfSeat)
+      if (session.mayUse(each.owner.session.namespace)) ending.push(each)
+    const seen = seenIn(core, request)
+    const latest = ending.reduce((one, other) => (other.order > one.order ? other : one))
+    if (seen === undefined || (ending.length <= seen.grants && latest.order <= seen.latest))
+      return { ok: true, grant, ending }
+    const { subject, owner } = latest
+    const now = { grants: ending.length, user: subject.user || owner.name, client: owner.session.client }
+    return changedMeanwhile('unit', now)
   },
 
-  take({ licenses, core, history }, session, { coolDownMs, reason }, { grant }) {
+  take({ licenses, core, history }, session, { coolDownMs, reason }, { grant, ending }) {
     const { pool, seat, subject } = grant
-    const ending: Grant[] = []
-    if (seat === undefined) ending.push(grant)
-    for (let each = seat?.firstGrant; each !== undefined; each = each.nextOfSeat)
-      if (session.mayUse(each.owner.session.namespace)) ending.push(each)
     const staysInUse = ending.length < (seat?.grantCount ?? 0)
     if (coolDownMs > 0) {
       const key = seat?.key ?? coolKeyOf(grant)

@@ -10,6 +10,7 @@ import { keyDuring } from '@tranca/license-key/internal'
 import type { RequestOf } from '@tranca/protocol'
 import type { Duty, OperationResult } from '../operation.ts'
 import { refuse } from '../result.ts'
+import { changedMeanwhile, seenIn } from '../seen.ts'
 import { admitKey } from './admit-key.ts'
 import { followCalendar } from './lend.ts'
 import type { Licenses } from './licenses.ts'
@@ -37,6 +38,9 @@ export const keyInstalled: Duty<'key.installed'> = (state, file) => {
   if (expected !== key.installationId) {
     return refuse('keyForOther', { installationId: key.installationId, expected })
   }
+  const seen = seenIn(state.core, file)
+  const serial = licenses.validity.current()?.view.serial ?? 0
+  if (seen !== undefined && seen !== serial) return changedMeanwhile('key', { serial })
   const refusal = successionRefusal(state, file.successions)
   if (refusal !== undefined) return refusal
   const done =

@@ -33,7 +33,7 @@ export const licenseNamed: Read<'license.named'> = ({ licenses }, request, _name
       if (user !== undefined && seat.subject.user !== user) continue
       if (!mayUse('') && !namespacesOfSeat(seat).some(mayUse)) continue
       if (named.length === max) return { ok: true, value: { named, next } }
-      named.push(view(licenses, pool, seat, mayUse))
+      named.push(namedView(licenses, pool, seat, mayUse))
       next = `${pool.id}#${seat.id}`
     }
   }
@@ -59,7 +59,7 @@ function placeOf(text: string): PageCursor | undefined {
   return type < 0 ? undefined : { product: Number(product), type, seat: Number(seat) }
 }
 
-function view({ core }: Licenses, pool: Pool, seat: Seat, mayUse: MayUse): View {
+export function namedView({ core }: Licenses, pool: Pool, seat: Seat, mayUse: MayUse): View {
   const { deadline, assignedBy: by } = seat
   let grants = 0
   for (let grant = seat.firstGrant; grant !== undefined; grant = grant.nextOfSeat)

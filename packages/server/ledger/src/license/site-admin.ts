@@ -3,6 +3,7 @@ import { expect } from '@tranca/messages'
 import { SITES_MAX } from '../limits.ts'
 import type { Read, SessionCommand } from '../operation.ts'
 import { type Found, invalid, READY, type Refusal, refuse } from '../result.ts'
+import { changedMeanwhile, seenIn } from '../seen.ts'
 import type { Licenses } from './licenses.ts'
 import { natures } from './natures.ts'
 import type { Pool } from './pool.ts'
@@ -45,9 +46,15 @@ export const siteAdd: SessionCommand<'site.add'> = {
 }
 
 export const siteDelegate: SessionCommand<'site.delegate', Known> = {
-  look({ licenses }, _session, { site: name, product, min, max }) {
+  look({ licenses, core }, _session, request) {
+    const { site: name, product, min, max } = request
     const known = knownSite(licenses.sites, name)
-    if (!known.ok || max === 0) return known
+    if (!known.ok) return known
+    const seen = seenIn(core, request)
+    const now = known.site.shares.get(product) ?? { min: 0, max: 0 }
+    if (seen !== undefined && (seen.min !== now.min || seen.max !== now.max))
+      return changedMeanwhile('share', { site: name, product, min: now.min, max: now.max })
+    if (max === 0) return known
     const pool = licenses.catalog.pool(product, 'production')
     if (pool === undefined || !pool.listed) return refuse('unknownProduct', { product })
     if (!pool.isCounted)

@@ -1,5 +1,7 @@
 import type { SessionCommand } from '../operation.ts'
+import { changedMeanwhile, seenIn } from '../seen.ts'
 import { countsOf, type NamedPool, namedPool } from './named.ts'
+import { namedView } from './named-list.ts'
 import { namespacesOfSeat } from './seat.ts'
 
 // `license.unassign` takes a named-user unit away from its user. The unit becomes free only after the user's last grant
@@ -7,7 +9,21 @@ import { namespacesOfSeat } from './seat.ts'
 // removes only those, and the unit stays assigned for the others.
 
 export const licenseUnassign: SessionCommand<'license.unassign', NamedPool> = {
-  look: ({ licenses }, session, request) => namedPool(licenses, session, request),
+  look({ licenses, core }, session, request) {
+    const found = namedPool(licenses, session, request)
+    const seen = seenIn(core, request)
+    if (!found.ok || seen === undefined) return found
+    const { product, user } = request
+    const seat = found.pool.seats.get(licenses.userOf(user))
+    const mayUse = (namespace: string) => session.mayUse(namespace)
+    const isOwn = seat !== undefined && (!session.rights || namespacesOfSeat(seat).some(mayUse))
+    const now = isOwn ? namedView(licenses, found.pool, seat, mayUse) : undefined
+    if (!now?.assigned) return changedMeanwhile('named', { product, user, isGone: true })
+    const { sinceMs, grants } = now
+    return sinceMs === seen.sinceMs && (seen.isInUse || grants === 0)
+      ? found
+      : changedMeanwhile('named', { product, user, sinceMs, grants })
+  },
 
   take({ licenses, history, core }, session, request, { pool }) {
     const user = licenses.userOf(request.user)

@@ -5,6 +5,7 @@ import { GAP_RULES_LEVEL } from '../levels.ts'
 import { isOwner, nameKey, OWNER_EXPECTED } from '../names.ts'
 import type { SessionCommand } from '../operation.ts'
 import { type Found, invalid, refuse } from '../result.ts'
+import { changedMeanwhile, seenIn } from '../seen.ts'
 import { periodOf } from './period.ts'
 import { isOnDocument } from './reconciled.ts'
 import type { Counter, Filing, Gap } from './sequence.ts'
@@ -42,7 +43,8 @@ interface Looked extends Found {
 }
 
 export const sequenceFile: SessionCommand<'sequence.file', Looked> = {
-  look({ sequences }, { namespace }, { owner, name, gaps: ids, state, protocol, code }) {
+  look({ sequences }, { namespace }, request) {
+    const { owner, name, gaps: ids, state, protocol, code } = request
     if (!isOwner(owner)) return invalid('owner', owner, OWNER_EXPECTED)
     const sequence = sequences.table.get(nameKey(namespace, name))
     if (sequence === undefined) return sequences.unknown(namespace, name)
@@ -53,13 +55,17 @@ export const sequenceFile: SessionCommand<'sequence.file', Looked> = {
     const found = new Map<number, readonly [Counter, Gap]>()
     for (const counter of sequence.counters.values())
       for (const gap of counter.gaps) found.set(gap.id, [counter, gap])
+    const seen = seenIn(sequences.core, request)
     const gaps: Gap[] = []
     for (const id of ids) {
       const [counter, gap] = found.get(id) ?? []
       if (counter === undefined || gap === undefined) return invalid('gaps', id, expect('gapId', { name }))
       const is = gap.record.filing?.state ?? ''
+      const now = { is: is || 'open', protocol: gap.record.filing?.protocol ?? '' }
+      if (seen !== undefined && (seen.state !== now.is || seen.protocol !== now.protocol))
+        return changedMeanwhile('filing', { gap: id, ...now })
       if (!allowedPreviousStates[state].includes(is))
-        return refuse('badFiling', { gap: id, is: is === '' ? 'open' : is, wanted: state })
+        return refuse('badFiling', { gap: id, is: now.is, wanted: state })
       if (state === 'exported' && sequences.core.level >= GAP_RULES_LEVEL) {
         const { withheld } = withholding(sequences, counter, gap.record)
         if (withheld === 'held' || withheld === 'document')

@@ -1,6 +1,9 @@
+import { largestSurveyed } from '../database/survey.ts'
+import { ADMIN_GUARDS_LEVEL } from '../levels.ts'
 import { namespaceOf } from '../names.ts'
 import type { SessionCommand } from '../operation.ts'
 import { refuse } from '../result.ts'
+import { changedMeanwhile, seenIn } from '../seen.ts'
 import { recordCounter } from './changes.ts'
 import { markSmallerNumbersInUse } from './in-use.ts'
 import { jump, lookAtJump } from './jump.ts'
@@ -9,7 +12,7 @@ import type { CounterLookup, Sequences } from './sequences.ts'
 // The operation `sequence.set`, with which an administrator states the last number in use. It works like
 // `sequence.ensureAtLeast`, but refuses a value below the counter's last number, because that would repeat numbers. A
 // smaller value is allowed if that number is free or reserved. A value below a number that a client has reported as
-// committed is refused too.
+// committed is refused too, and so is one below a row that was found in a database while the counter is held.
 // A counter that is stopped after a restore or after emergency mode is released, and continues after the value.
 
 export const sequenceSet: SessionCommand<'sequence.set', CounterLookup> = {
@@ -17,7 +20,16 @@ export const sequenceSet: SessionCommand<'sequence.set', CounterLookup> = {
     const place = lookAtJump(sequences, session, request)
     if (!place.ok) return place
     const { name, value } = request
+    const seen = seenIn(sequences.core, request)
+    const now = { last: place.counter?.last ?? '', isHeld: (place.counter?.heldFrom ?? 0) > 0 }
+    // A counter in use moves forward while the person types. Fewer numbers are then skipped than were shown.
+    if (seen !== undefined && (seen.isHeld !== now.isHeld || now.last < seen.last))
+      return changedMeanwhile('counter', { name, ...now })
     if (isPassedClaim(sequences, place, value)) return place
+    if (now.isHeld && sequences.core.level >= ADMIN_GUARDS_LEVEL) {
+      const stored = largestSurveyed(sequences, place)
+      if (value < stored) return refuse('backwards', { name, last: stored, value, stored })
+    }
     const committed = sequences.claimAt(place)
     if (committed !== undefined && value < committed)
       return refuse('backwards', { name, last: committed, value, committed })

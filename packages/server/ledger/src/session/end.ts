@@ -3,6 +3,7 @@ import type { Session } from '../graph.ts'
 import { REASON_LENGTH_MAX } from '../limits.ts'
 import type { SessionCommand } from '../operation.ts'
 import { DONE, type Found, invalid, type Refusal, refuse } from '../result.ts'
+import { changedMeanwhile, seenIn } from '../seen.ts'
 import type { State } from '../state.ts'
 import { endSession } from './give-up.ts'
 
@@ -14,12 +15,14 @@ interface Looked extends Found {
 }
 
 export const sessionEnd: SessionCommand<'session.end', Looked> = {
-  look({ sessions }, _session, { session: id, reason }) {
+  look({ sessions, core }, _session, request) {
+    const { session: id, reason } = request
     const ending = sessions.table.get(id)
     // Refuse an unknown session as an invalid field. With the cause `sessionUnknown`, the administrator's client would
     // conclude that its own session has ended.
     const missing = invalid('session', id, expect('openSession'))
-    return checkReason(reason) ?? (ending ? { ok: true, ending } : missing)
+    if (ending === undefined) return checkReason(reason) ?? missing
+    return checkReason(reason) ?? checkKindsHeld(ending, seenIn(core, request)) ?? { ok: true, ending }
   },
 
   take(state, session, { reason }, { ending }) {
@@ -28,6 +31,21 @@ export const sessionEnd: SessionCommand<'session.end', Looked> = {
     state.history.write('session.ended', { name: client, by: session.who, value: String(id), reason })
     return DONE
   },
+}
+
+/** Compares only the kinds of things that a session holds, because a working program changes their counts all the time. */
+function checkKindsHeld(session: Session, seen: readonly string[] | undefined): Refusal | undefined {
+  if (seen === undefined) return undefined
+  const held = {
+    locks: session.lockCount,
+    grants: session.grantCount,
+    reservations: session.reservationCount,
+    codes: session.codeCount,
+    permits: session.permitCount,
+  }
+  return Object.entries(held).some(([kind, count]) => count > 0 && !seen.includes(kind))
+    ? changedMeanwhile('session', { client: session.client, ...held })
+    : undefined
 }
 
 export function endByAdministrator(state: State, ending: Session, reason: string): void {

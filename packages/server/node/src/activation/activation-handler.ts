@@ -109,7 +109,7 @@ export class ActivationHandler {
       case 'activation.emergency':
         return this.#runSerially(() => this.#emergency(request.reason, by))
       case 'activation.release':
-        return this.#runSerially(() => this.#release(by))
+        return this.#runSerially(() => this.#release(request.seen, by))
       case 'activation.request':
         return this.#runSerially(() => this.#request(request))
     }
@@ -249,13 +249,15 @@ export class ActivationHandler {
     return request === undefined ? refuse('notActivated') : this.#exchange(request, choice, { by })
   }
 
-  async #release(by: string): Promise<ActivationOutcome> {
+  async #release(seen: string | undefined, by: string): Promise<ActivationOutcome> {
     const choice = this.#vendor()
     if (!choice.ok) return choice
     const request = this.#plainRequest({ kind: 'release' })
     if (request === undefined) return refuse('notActivated')
-    const read = await this.#ask(request, choice)
     const { installationId } = request
+    if (seen !== undefined && seen !== installationId)
+      return refuse('changedMeanwhile', { what: 'installation', installationId })
+    const read = await this.#ask(request, choice)
     const isOver = read?.ok && (read.answer.refusal === undefined || read.answer.refusal.cause === 'retired')
     if (!isOver) return refusalOf(read)
     return this.#options.propose({ op: 'activation.released', installationId, by })

@@ -18,23 +18,25 @@ export function withStuckHolders({ examination }: ResultOf<'node.examine'>): Res
 }
 
 /**
- * Returns the first lock of each holder, with the count of the holder's further locks, and their names if these fit a
+ * Returns the first lock of each holder, with the count of the holder's further locks, and their names and tokens if these fit a
  * size limit. So a holder of many locks takes only one entry in a list.
  */
 function oneForEachHolder(locks: readonly StuckLock[]): StuckLock[] {
-  const byHolder = new Map<string, { readonly first: StuckLock; readonly names: string[] }>()
+  const byHolder = new Map<string, { readonly first: StuckLock; readonly others: StuckLock[] }>()
   for (const lock of locks) {
     const key = holderKey(lock.holder)
     const known = byHolder.get(key)
-    if (known === undefined) byHolder.set(key, { first: lock, names: [] })
-    else known.names.push(lock.name)
+    if (known === undefined) byHolder.set(key, { first: lock, others: [] })
+    else known.others.push(lock)
   }
-  return [...byHolder.values()].map(({ first, names }) => {
-    if (names.length === 0) return first
+  return [...byHolder.values()].map(({ first, others }) => {
+    if (others.length === 0) return first
+    const names = others.map(({ name }) => name)
+    const tokens = others.map(({ holder }) => holder.token)
     const size = names.reduce((sum, name) => sum + Buffer.byteLength(name) + 1, 0)
     return {
       ...first,
-      more: { count: names.length, ...(size <= limits.stuckLock.namesSizeMax && { names }) },
+      more: { count: names.length, ...(size <= limits.stuckLock.namesSizeMax && { names, tokens }) },
     }
   })
 }

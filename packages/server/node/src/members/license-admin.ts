@@ -124,10 +124,11 @@ export class LicenseAdmin {
     }
     await pause()
     const command = { ...checked.command, by }
+    const { seen } = request
     const provers = this.#proversOf(command)
     if (request.dryRun) return this.#previewKey(command, provers)
     if (provers?.length === 0 && !request.force) return refuse('noneCouldLead')
-    const result = await this.#propose(command)
+    const result = await this.#propose({ ...command, ...(seen !== undefined && { seen }) })
     return result.ok ? { ok: true, value: { installed: true, ...result.value } } : result
   }
 

@@ -12,6 +12,13 @@ export const causesEn = {
   'word.module': 'module',
   'word.network': 'network',
   'word.all': 'all',
+  'word.filing.open': 'to declare',
+  'word.filing.exported': 'exported',
+  'word.filing.filed': 'filed',
+  'word.filing.accepted': 'accepted',
+  'word.filing.rejected': 'rejected',
+  'word.filing.reopened': 'reopened',
+  'word.filing.used': 'in use',
   'say.holder': "'{owner}' of {client} (session {session}, since {since}, token {token})",
   'say.leaseHolder': "'{owner}' of {client} (since {since}, until {until})",
   'say.otherUsers': 'other users',
@@ -35,6 +42,26 @@ export const causesEn = {
   'http.overMax': 'A rule of the administrator allows no more units: {rule}. {products}; held by {holders}.',
   'http.reservedForOthers':
     'The remaining units are reserved for others: {rule}. {products}; held by {holders}; {queued} waiting{earliest}.',
+  'http.notFree':
+    'Not all of these numbers are free: a document may have taken one. Only numbers that were given back can become a gap this way. Look each number up.',
+  'http.inDoubt':
+    'The document with the number {value} was sent. Ask its receiver, such as the tax authority, whether it was accepted. Then confirm the number, or give it back with the answer as evidence.',
+  'http.unknownSequence':
+    'The sequence does not exist. To create it, define it with the first call: give kind and width in spec.',
+  'http.needsHash': "'{name}' is chained: confirm the number with its id and the hash of its document.",
+  'http.invalid.noPeriod':
+    'The period is missing: this sequence has a counter for each period. Add it, such as 2026 or 2026-03.',
+  'http.badKey': 'The key does not belong to the session.',
+  'http.draining': 'The node is drained and accepts no new work. Use another member.',
+  'http.answerTooLarge': 'The answer is too large. Ask for fewer rows.',
+  'http.compacted': 'The events of that revision were removed. The oldest one available is {oldest}.',
+  'http.futureRevision': 'The cluster has not reached that revision yet; the latest is {latest}.',
+  'http.noneCouldLead':
+    'After this, no member could prove a hardlock, and no new licenses would be given. Plug one in first.',
+  'http.memberExists.gone':
+    'The id {id} is not free: it belonged to a member that was removed. Use the id {nextId}, also in the configuration of the new member.',
+  'http.removalRefused.periodOpen':
+    '{counter} cannot be removed: period {period} has not ended in the time zone of the sequence. Name an earlier period.',
   'cause.unsettled':
     "'{name}' gives no numbers: an emergency issued '{value}', which could not be settled. Find the largest number in the ERP, then run: tranca sequence set {name:arg} LAST_NUMBER{scope:options} --reason TEXT",
   'cause.databaseOnly':
@@ -198,6 +225,38 @@ export const causesEn = {
     'No more units of product {product} can be borrowed: {borrowed} of {max} by the rule {rule}. Return one first (tranca license borrowed), or change the rule: tranca license rules.',
   'cause.versionDiffers':
     'Somebody changed the rules after you read them: version {version} is in force. Look at them again (tranca license rules), then repeat your change.',
+  'cause.changedMeanwhile':
+    'Nothing was done, because somebody else has just changed this. Look at it again.',
+  'cause.changedMeanwhile.holders':
+    "Nothing was released, because the holders of '{name}' have changed. It is now held by {holders}.",
+  'cause.changedMeanwhile.unit':
+    "Nothing was released, because another connection has joined the unit. It now has {grants}, and the latest is that of '{user}' at {client}. Look at them again.",
+  'cause.changedMeanwhile.session':
+    'The session of {client} was not ended, because it has taken more in the meantime. Locks: {locks}; licenses: {grants}; reserved numbers: {reservations}; codes: {codes}; permits: {permits}. Look at it again.',
+  'cause.changedMeanwhile.named':
+    "'{user}' keeps the unit, because its use has changed in the meantime. Assigned since: {since}; connections now: {grants}. Look at the list again.",
+  'cause.changedMeanwhile.named.gone':
+    "Nothing was changed: '{user}' is no longer assigned to product {product}.",
+  'cause.changedMeanwhile.share':
+    "Nothing was changed, because somebody else was first: the site '{site}' may now have {min} to {max} units of product {product}.",
+  'cause.changedMeanwhile.user':
+    "Nothing was changed, because somebody else was first: '{name}' now has the role {role}.",
+  'cause.changedMeanwhile.user.gone': "Nothing was changed, because somebody else has removed '{name}'.",
+  'cause.changedMeanwhile.counter':
+    "Nothing was changed, because '{name}' was released or set back in the meantime. Its last number is now {last}. Look at it again.",
+  'cause.changedMeanwhile.counter.held':
+    "Nothing was changed, because '{name}' is now held at {last}, and documents may have later numbers. Look at it again.",
+  'cause.changedMeanwhile.filing':
+    "Nothing was changed, because somebody else was first: the declaration is now '{is}' (protocol: {protocol}).",
+  'cause.changedMeanwhile.key':
+    'The key was not installed, because key {serial} has come into force since the preview. Begin again, to see what would change now.',
+  'cause.changedMeanwhile.installation':
+    'Nothing was given up, because the cluster now has the installation id {installationId}.',
+  'cause.lastAdmin': "'{name}' is the only local administrator. Make another person an administrator first.",
+  'cause.notHeld.session':
+    "Nothing was released, because that session does not hold '{name}'. It is held by {holders}.",
+  'cause.backwards.stored':
+    "The ERP's database has the number {stored} of '{name}', so a counter at {value} would issue numbers again. Enter the largest number in the ERP.",
   'cause.keyOlder': 'Key {got} is older than the installed key {have}. Ask the vendor for a newer one.',
   'cause.keyForOther':
     "The key is for installation '{installationId}'; this one is '{expected}'. Ask the vendor for the right one.",

@@ -13,6 +13,13 @@ export const causesPtBr: Readonly<Record<keyof typeof causesEn, string>> = {
   'word.module': 'módulo',
   'word.network': 'rede',
   'word.all': 'todos',
+  'word.filing.open': 'a declarar',
+  'word.filing.exported': 'exportada',
+  'word.filing.filed': 'transmitida',
+  'word.filing.accepted': 'aceita',
+  'word.filing.rejected': 'rejeitada',
+  'word.filing.reopened': 'reaberta',
+  'word.filing.used': 'em uso',
   'say.holder': "'{owner}' de {client} (sessão {session}, desde {since}, token {token})",
   'say.leaseHolder': "'{owner}' de {client} (desde {since}, até {until})",
   'say.otherUsers': 'outros usuários',
@@ -37,6 +44,26 @@ export const causesPtBr: Readonly<Record<keyof typeof causesEn, string>> = {
   'http.overMax': 'Uma regra do administrador não permite mais unidades: {rule}. {products}; com {holders}.',
   'http.reservedForOthers':
     'As unidades restantes estão reservadas para outros: {rule}. {products}; com {holders}; {queued} esperando{earliest}.',
+  'http.notFree':
+    'Nem todos esses números estão livres: um documento pode ter usado algum. Só números devolvidos podem virar lacuna assim. Consulte cada número.',
+  'http.inDoubt':
+    'O documento com o número {value} foi enviado. Pergunte ao destinatário (por exemplo, a SEFAZ) se ele foi aceito. Depois confirme o número, ou devolva-o com a resposta como evidência.',
+  'http.unknownSequence':
+    'A sequência não existe. Para criá-la, defina-a na primeira chamada: informe kind e width em spec.',
+  'http.needsHash': "'{name}' é encadeada: confirme o número com o seu id e o hash do documento.",
+  'http.invalid.noPeriod':
+    'Falta o período: esta sequência tem um contador para cada período. Informe-o, como 2026 ou 2026-03.',
+  'http.badKey': 'A chave não pertence à sessão.',
+  'http.draining': 'O nó está drenado e não aceita trabalho novo. Use outro membro.',
+  'http.answerTooLarge': 'A resposta é grande demais. Peça menos linhas.',
+  'http.compacted': 'Os eventos dessa revisão já foram removidos. A mais antiga disponível é {oldest}.',
+  'http.futureRevision': 'O cluster ainda não chegou a essa revisão; a última é {latest}.',
+  'http.noneCouldLead':
+    'Depois disso, nenhum membro conseguiria comprovar um hardlock, e novas licenças não seriam concedidas. Conecte um antes.',
+  'http.memberExists.gone':
+    'O id {id} não está livre: foi de um membro removido. Use o id {nextId}, também na configuração do novo membro.',
+  'http.removalRefused.periodOpen':
+    'Não é possível remover {counter}: o período {period} ainda não terminou no fuso horário da sequência. Informe um período anterior.',
   'cause.unsettled':
     "'{name}' não emite números: uma emergência emitiu '{value}', que não pôde ser conciliado. Procure o maior número no ERP e execute: tranca sequence set {name:arg} ULTIMO_NUMERO{scope:options} --reason TEXTO",
   'cause.databaseOnly':
@@ -77,7 +104,7 @@ export const causesPtBr: Readonly<Record<keyof typeof causesEn, string>> = {
   'cause.needsHash':
     "'{name}' é encadeada: confirme o número com 'tranca sequence confirm', e informe --id e --hash.",
   'cause.reportTooLong': "O relatório de '{name}' é longo demais ({length} caracteres). Peça um período.",
-  'cause.notHeld': "Ninguém está com '{name}'. Confira o nome e o namespace (--namespace).",
+  'cause.notHeld': "Ninguém está com '{name}'. Confira o nome e o namespace.",
   'cause.upgrade': 'Outros compartilham esta trava, por isso ela não pode ficar exclusiva. Libere-a antes.',
   'cause.codesExceeded':
     'O limite de {max} códigos foi atingido. Libere alguns ou abra a sessão com um codesMax maior.',
@@ -199,6 +226,37 @@ export const causesPtBr: Readonly<Record<keyof typeof causesEn, string>> = {
     'Não é possível emprestar mais unidades do produto {product}: {borrowed} de {max} pela regra {rule}. Devolva uma antes (tranca license borrowed) ou mude a regra: tranca license rules.',
   'cause.versionDiffers':
     'Alguém mudou as regras depois que você as leu: a versão em vigor é {version}. Veja-as de novo (tranca license rules) e repita a sua mudança.',
+  'cause.changedMeanwhile': 'Nada foi feito, porque outra pessoa acabou de mudar isto. Confira de novo.',
+  'cause.changedMeanwhile.holders':
+    "Nada foi liberado, porque os donos de '{name}' mudaram. Agora está com {holders}.",
+  'cause.changedMeanwhile.unit':
+    "Nada foi liberado, porque outra conexão passou a usar a unidade. Agora são {grants}, e a mais recente é a de '{user}' em {client}. Confira-as de novo.",
+  'cause.changedMeanwhile.session':
+    'A sessão de {client} não foi encerrada, porque obteve mais coisas nesse meio-tempo. Travas: {locks}; licenças: {grants}; números reservados: {reservations}; códigos: {codes}; permissões: {permits}. Confira-a de novo.',
+  'cause.changedMeanwhile.named':
+    "'{user}' continua com a unidade, porque o uso dela mudou nesse meio-tempo. Nomeação desde: {since}; conexões agora: {grants}. Confira a lista de novo.",
+  'cause.changedMeanwhile.named.gone':
+    "Nada foi alterado: '{user}' já não tem unidade nominal do produto {product}.",
+  'cause.changedMeanwhile.share':
+    "Nada foi alterado, porque outra pessoa agiu antes: o local '{site}' agora pode ter de {min} a {max} unidades do produto {product}.",
+  'cause.changedMeanwhile.user':
+    "Nada foi alterado, porque outra pessoa agiu antes: '{name}' agora tem o papel {role}.",
+  'cause.changedMeanwhile.user.gone': "Nada foi alterado, porque outra pessoa removeu '{name}'.",
+  'cause.changedMeanwhile.counter':
+    "Nada foi alterado, porque '{name}' foi liberada ou recuou nesse meio-tempo. O último número agora é {last}. Confira-a de novo.",
+  'cause.changedMeanwhile.counter.held':
+    "Nada foi alterado, porque '{name}' agora está retida em {last}, e pode haver documentos com números posteriores. Confira-a de novo.",
+  'cause.changedMeanwhile.filing':
+    "Nada foi alterado, porque outra pessoa agiu antes: a situação da inutilização agora é '{is}' (protocolo: {protocol}).",
+  'cause.changedMeanwhile.key':
+    'A chave não foi instalada, porque a chave {serial} entrou em vigor depois da prévia. Comece de novo, para ver o que mudaria agora.',
+  'cause.changedMeanwhile.installation':
+    'Nada foi devolvido, porque o cluster agora tem o ID de instalação {installationId}.',
+  'cause.lastAdmin': "'{name}' é o único administrador local. Torne outra pessoa administradora antes.",
+  'cause.notHeld.session':
+    "Nada foi liberado, porque essa sessão não está com '{name}'. Quem está: {holders}.",
+  'cause.backwards.stored':
+    "O banco de dados do ERP tem o número {stored} de '{name}', e um contador em {value} repetiria números. Informe o maior número do ERP.",
   'cause.keyOlder': 'A chave {got} é mais antiga que a instalada, {have}. Peça ao fornecedor uma mais nova.',
   'cause.keyForOther':
     "A chave é da instalação '{installationId}'; esta é '{expected}'. Peça ao fornecedor a chave certa.",

@@ -1,4 +1,4 @@
-/** The English and Portuguese words for each code that Tranca stores as the reason of a gap. */
+/** The English and Portuguese words for each code that Tranca stores as the reason of a gap or of a rollback. */
 const words: Readonly<Record<string, readonly [string, string]>> = {
   restoredFromIndex: ['restored from index', 'restaurado a partir do índice'],
   openBeforeRestore: ['reserved or given back before', 'reservado ou devolvido antes'],
@@ -25,6 +25,9 @@ const words: Readonly<Record<string, readonly [string, string]>> = {
   ],
   foundOnNoDocument: ['on no document in a reconciliation', 'em nenhum documento, segundo uma conferência'],
   settledByComparison: ['settled by a reconciliation', 'acerto após uma conferência'],
+  notCommitted: ['its transaction ended without a commit', 'a transação terminou sem commit'],
+  writeRefused: ['the database refused to store it', 'o banco de dados recusou a gravação'],
+  duplicateKey: ['it violated a unique key of the database', 'violou uma chave única do banco de dados'],
   neverAuthorized: ['the invoice was never authorized', 'a nota nunca foi autorizada'],
   unusedInItsPeriod: ['number not used before its period ended', 'número não utilizado até o fim do período'],
   unusedInItsRange: ['number not used before its range ended', 'número não utilizado até o fim da faixa'],

@@ -75,6 +75,10 @@ export function variantOf(code: string, detail: Readonly<Record<string, unknown>
     return `${code}.${detail.succession}`
   if (code === 'busy' && (detail.field === 'sessions' || detail.field === 'leases'))
     return `${code}.${detail.field}`
+  if (code === 'changedMeanwhile' && 'what' in detail)
+    return `${code}.${String(detail.what)}${detail.isGone ? '.gone' : detail.isHeld ? '.held' : ''}`
+  if (code === 'notHeld' && 'holders' in detail) return 'notHeld.session'
+  if (code === 'backwards' && 'stored' in detail) return 'backwards.stored'
   if (code === 'notHolder' && 'untilMs' in detail) return 'notHolder.lease'
   if (code === 'transferFailed' && detail.to === 0) return 'transferFailed.noSuccessor'
   if (code === 'keyExpired' && 'day' in detail) return 'keyExpired.day'
@@ -128,6 +132,14 @@ function fields(error: Refused, texts: Wording): TextValues {
   }
   if (typeof detail.remainingMs === 'number') values.remaining = formatDuration(detail.remainingMs)
   if (typeof detail.nowMs === 'number') values.now = formatMoment(detail.nowMs)
+  if (error.code === 'changedMeanwhile') {
+    if (typeof detail.sinceMs === 'number') values.since = formatMoment(detail.sinceMs)
+    for (const name of ['last', 'protocol']) values[name] ||= '-'
+  }
+  for (const name of ['is', 'wanted']) {
+    const state = texts.find(`word.filing.${values[name]}`)
+    if (state !== undefined) values[name] = state
+  }
   values.holders = holdersText(
     holdersOf(detail),
     texts,

@@ -2,8 +2,9 @@ import { limits } from '../limits.ts'
 import { duty } from '../operation.ts'
 import { successions } from '../operations/activation-shapes.ts'
 import { keyChanges, keyStart, quantities } from '../operations/license-shapes.ts'
+import { seen } from '../operations/seen.ts'
 import { askedBy } from '../operations/shapes.ts'
-import { text } from '../schema/scalars.ts'
+import { count, text } from '../schema/scalars.ts'
 import { byDefault } from '../schema/schema.ts'
 
 /** The Raft log command that installs a license key whose signature the leader has verified. */
@@ -18,6 +19,7 @@ export const keyInstalled = duty({
     keyId: byDefault(text({ max: limits.keySignatureMax }), ''),
     by: askedBy,
     successions,
+    seen: seen(count, 'The `serial` that `key.show` must still have.'),
   },
   result: { ...keyChanges, quantities, ...keyStart },
   example: {

@@ -1,10 +1,11 @@
 import { limits } from '../limits.ts'
 import { operation } from '../operation.ts'
 import { struct } from '../schema/containers.ts'
-import { boolean, text } from '../schema/scalars.ts'
+import { boolean, count, text } from '../schema/scalars.ts'
 import { byDefault, documented, optional } from '../schema/schema.ts'
 import { keyChanges, keyStart, quantities } from './license-shapes.ts'
 import { previewFields } from './preview-shapes.ts'
+import { seen } from './seen.ts'
 import { many, memberId } from './shapes.ts'
 
 /** Installs a license key. A dry run only reports what the key would change. */
@@ -23,6 +24,7 @@ export const keyInstall = operation({
       false,
       'Installs the key even if it asks for a hardlock that no member has (`noneCouldLead`).',
     ),
+    seen: seen(count, 'The `serial` that `key.show` must still have.'),
   },
   result: {
     installed: documented(boolean, 'False for a dry run.'),

@@ -1,8 +1,10 @@
 import { limits } from '../limits.ts'
 import { operation } from '../operation.ts'
+import { struct } from '../schema/containers.ts'
 import { boolean, count, integer } from '../schema/scalars.ts'
 import { byDefault, documented, optional } from '../schema/schema.ts'
 import { grant } from './license-shapes.ts'
+import { seen } from './seen.ts'
 import { reason } from './shapes.ts'
 
 /** Takes a license unit away from its holder by force. */
@@ -21,6 +23,10 @@ export const licenseForceRelease = operation({
       'How long the consumer is refused the unit; 0 = not at all.',
     ),
     reason,
+    seen: seen(
+      struct({ grants: count, latest: grant }),
+      'How many grants share the unit, and the largest of their ids. No other grant may have joined them.',
+    ),
   },
   result: {
     ended: documented(count, 'How many grants ended.'),

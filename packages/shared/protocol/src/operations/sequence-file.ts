@@ -1,7 +1,8 @@
 import { operation } from '../operation.ts'
-import { list } from '../schema/containers.ts'
+import { list, struct } from '../schema/containers.ts'
 import { count, name, word } from '../schema/scalars.ts'
 import { byDefault, documented } from '../schema/schema.ts'
+import { seen } from './seen.ts'
 import { filingState, owner } from './shapes.ts'
 
 /** Records the state of the declarations of number gaps to the tax authority, such as filed, accepted or rejected. */
@@ -19,6 +20,10 @@ export const sequenceFile = operation({
     state: filingState,
     protocol: byDefault(word, '', 'The number that the authority gave to the declaration.'),
     code: byDefault(word, '', 'The code of a rejection.'),
+    seen: seen(
+      struct({ state: word, protocol: word }),
+      'The state, or `open`, and the protocol that each of the gaps must still have.',
+    ),
   },
   result: { count: documented(count, 'How many records were changed.') },
   example: { owner: 'fiscal', name: 'nf', gaps: [5_012], state: 'accepted', protocol: '135260000000001' },

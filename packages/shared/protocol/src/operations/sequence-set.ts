@@ -1,6 +1,8 @@
 import { operation } from '../operation.ts'
-import { name } from '../schema/scalars.ts'
+import { struct } from '../schema/containers.ts'
+import { boolean, name, word } from '../schema/scalars.ts'
 import { byDefault, optional } from '../schema/schema.ts'
+import { seen } from './seen.ts'
 import { owner, reason, scope, sequenceSpec, value } from './shapes.ts'
 
 /** Lets an administrator advance a counter, so that it continues after the given value. */
@@ -10,7 +12,7 @@ export const sequenceSet = operation({
   kind: 'command',
   role: 'admin',
   scope: 'namespace',
-  doc: 'Does the same as `ensureAtLeast` for an administrator, but refuses a smaller value that is not free with `backwards`. A counter that a restore holds continues after the value.',
+  doc: 'Does the same as `ensureAtLeast` for an administrator, but refuses a smaller value that is not free with `backwards`. A counter that a restore holds continues after the value, which must not be below a number that was found in a database.',
   fields: {
     owner,
     name,
@@ -18,6 +20,10 @@ export const sequenceSet = operation({
     value,
     spec: optional(sequenceSpec, 'Definition for a sequence that does not exist yet.'),
     reason: byDefault(reason, ''),
+    seen: seen(
+      struct({ last: word, isHeld: boolean }),
+      'The last number, or an empty text, and whether the counter is held. The counter may only have moved forward.',
+    ),
   },
   result: { value },
   example: {

@@ -25,7 +25,11 @@ const stuckLock = map({
     'Requests that were refused or gave up because of that holder, as far as this member has seen them.',
   ),
   more: optional(
-    map({ count, names: optional(many(word), 'All of them. Absent: they are too many.') }),
+    map({
+      count,
+      names: optional(many(word), 'All of them. Absent: they are too many.'),
+      tokens: optional(many(count), 'The fencing token for each of `names`.'),
+    }),
     'The further stuck locks of the same session and owner.',
   ),
 })

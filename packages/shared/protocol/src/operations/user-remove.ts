@@ -1,6 +1,6 @@
 import { operation } from '../operation.ts'
 import { boolean } from '../schema/scalars.ts'
-import { userName } from './user-shapes.ts'
+import { keepsAdmin, seenRole, userName } from './user-shapes.ts'
 
 /** Deletes a person's account for the web pages. */
 export const userRemove = operation({
@@ -10,7 +10,7 @@ export const userRemove = operation({
   role: 'admin',
   scope: 'cluster',
   doc: 'Removes a person from those who may sign in to the web pages.',
-  fields: { name: userName },
+  fields: { name: userName, seen: seenRole, keepsAdmin },
   result: { removed: boolean },
   example: { name: 'marina.luz' },
   exampleResult: { removed: true },

@@ -1,7 +1,7 @@
 import { operation } from '../operation.ts'
 import { boolean } from '../schema/scalars.ts'
 import { documented, optional } from '../schema/schema.ts'
-import { passwordHash, userName, userRole } from './user-shapes.ts'
+import { keepsAdmin, passwordHash, seenRole, userName, userRole } from './user-shapes.ts'
 
 /** Creates or changes the account of a person who may sign in to the web pages. */
 export const userSet = operation({
@@ -19,6 +19,8 @@ export const userSet = operation({
       passwordHash,
       'Only the password changes, and only if the person still has this hash. `role` is ignored.',
     ),
+    seen: seenRole,
+    keepsAdmin,
   },
   result: { added: documented(boolean, 'False: the person was there, and was changed.') },
   example: {

@@ -1,7 +1,8 @@
 import { limits } from '../limits.ts'
 import { personRoles } from '../roles.ts'
-import { oneOf, text } from '../schema/scalars.ts'
-import { documented } from '../schema/schema.ts'
+import { boolean, oneOf, text } from '../schema/scalars.ts'
+import { documented, hintSince, optional } from '../schema/schema.ts'
+import { seen } from './seen.ts'
 
 // This file has the field schemas that the `user.*` operations share. These operations manage the people who sign in to
 // the web pages with a name and a password.
@@ -15,3 +16,14 @@ export const userRole = documented(
   '`monitor` looks, `keyUser` also takes units back and names users, `admin` does everything.',
 )
 export const passwordHash = text({ max: limits.passwordHashSizeMax, plain: true })
+export const seenRole = seen(
+  oneOf('none', ...personRoles),
+  'The role that the person must still have. `none`: the person must not exist.',
+)
+export const keepsAdmin = hintSince(
+  10,
+  optional(
+    boolean,
+    'True: the request is refused with `lastAdmin` if no person with the role `admin` would be left.',
+  ),
+)
