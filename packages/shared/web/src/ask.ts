@@ -1,3 +1,4 @@
+import { ignoreDoubleClicks } from './double-clicks.ts'
 import type { Language } from './format.ts'
 
 /** What the server answers to a request that failed: a problem document (RFC 9457). */
@@ -55,11 +56,31 @@ export class Server {
    */
   onOtherPage: () => Promise<boolean> = () => Promise.resolve(false)
 
+  /** The changes that have no answer yet, by their method, path and body. */
+  readonly #running = new Map<string, Promise<unknown>>()
+
+  constructor() {
+    ignoreDoubleClicks()
+  }
+
   /**
+   * A change that equals one without an answer yet is not sent again, and gets the same answer: somebody has pressed Enter
+   * twice. That does not apply to a request with its own `signal`.
+   *
    * @throws Problem if the server refuses
    * @throws Error without an answer; its message is for people
    */
-  async ask<T>(path: string, asking: Asking = {}): Promise<T> {
+  ask<T>(path: string, asking: Asking = {}): Promise<T> {
+    const { method = 'GET', body, signal } = asking
+    if (method === 'GET' || signal !== undefined) return this.#askAsThisPage(path, asking)
+    const key = JSON.stringify([method, path, body])
+    const answer =
+      this.#running.get(key) ?? this.#askAsThisPage(path, asking).finally(() => this.#running.delete(key))
+    this.#running.set(key, answer)
+    return answer as Promise<T>
+  }
+
+  async #askAsThisPage<T>(path: string, asking: Asking): Promise<T> {
     try {
       return await this.#ask<T>(path, asking)
     } catch (error) {

@@ -23,7 +23,8 @@ export function Toasts({ close }: { close: string }) {
   useEffect(() => {
     const drop = (id: number) => setToasts((all) => all.filter((one) => one.id !== id))
     const add = (made: Toast) => {
-      setToasts((all) => [...all.slice(-2), made])
+      const isOther = ({ title, text }: Toast) => title !== made.title || text !== made.text
+      setToasts((all) => [...all.filter(isOther).slice(-2), made])
       if (made.tone === 'ok') setTimeout(() => drop(made.id), shownMs)
     }
     listeners.add(add)
