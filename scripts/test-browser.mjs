@@ -10,7 +10,7 @@ import { foreground, home } from './prepare.mjs'
 // Without a word, tap gives a program half a minute, and a browser may need that for its start.
 const env = { TAP_TIMEOUT: '1500', ...process.env }
 const isPictures = process.argv[2] === '--docs'
-const names = isPictures ? ['pictures.js'] : ['pages.js', 'walk-through.js']
+const names = isPictures ? ['pictures.js'] : ['pages.js', 'actions.js', 'walk-through.js']
 const args = isPictures ? [join(home, 'docs', 'pictures'), '--docs'] : process.argv.slice(2)
 const programs = packageFolders(home).flatMap((folder) =>
   names.map((name) => join(home, folder, 'dist', 'test', 'browser', name)),

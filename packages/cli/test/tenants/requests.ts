@@ -122,8 +122,9 @@ function ownFields({ method, path }: Endpoint, given: Fields): Fields[] {
     '/v1/monitor/ticket': [{ ticket }],
     '/v1/monitor/ticket/ask': [{ ticket }],
     '/v1/monitor/remedies': [{ products: Object.values(products) }],
+    '/v1/monitor/sharers': [{ grant: given.grant }],
     '/v1/monitor/command': commands.flatMap((op) =>
-      [{}, { namespace, seen: 'open' }].map((more) => ({ op, ...requestsOf(op, given)[0], ...more })),
+      [{}, { namespace }].map((more) => ({ op, ...requestsOf(op, given)[0], ...more })),
     ),
     '/v1/monitor/named/import': [{ product: products.named, users: [user] }],
     '/v1/monitor/numbers/lookup': [{ number: '1' }, { namespace, name, number: '1' }],

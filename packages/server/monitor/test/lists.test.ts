@@ -66,11 +66,10 @@ t.test('every column of an export has a title', async (t) => {
   }
 })
 
-t.test("a form does not undo a colleague's change of a person or a site", async (t) => {
+t.test('a page cannot waive the last administrator, or add a name of the directory', async (t) => {
   const { routes } = monitorOptions()
   const answers: Readonly<Record<string, object>> = {
     'user.list': { users: [{ name: 'ana', role: 'admin' }] },
-    'site.list': { sites: [{ site: 'recife', products: [{ product: 10, min: 5, max: 8 }] }] },
   }
   const sent: object[] = []
   const caller = {
@@ -84,19 +83,14 @@ t.test("a form does not undo a colleague's change of a person or a site", async 
       .find(({ path }) => path === `/v1/monitor/${name}`)!
       .answer({ json: async () => body, send: () => undefined } as never, caller as never)
   const person = { name: 'ana', role: 'keyUser' }
-  const share = { op: 'site.delegate', site: 'recife', product: 10, min: 2, max: 8 }
-  for (const seen of ['none', 'monitor'])
-    await t.rejects(post('people', { ...person, seen }), { code: 'changedMeanwhile' })
-  await t.rejects(post('command', { ...share, seen: 20 }), { code: 'changedMeanwhile' })
-  await t.rejects(post('command', { op: 'user.remove', name: 'ana', seen: 'monitor' }), {
-    code: 'changedMeanwhile',
-  })
   await t.rejects(post('people', { ...person, name: 'ldap:ana' }), { code: 'invalid' })
-  t.equal(sent.length, 0)
-  for (const body of [{ ...person, seen: 'admin' }, person]) await post('people', body)
-  for (const body of [{ ...share, seen: 8 }, share]) await post('command', body)
-  const set = { op: 'user.set', ...person, password: '' }
-  t.strictSame(sent, [set, set, share, share])
+  const remove = { op: 'user.remove', name: 'ana', seen: 'admin' }
+  await post('people', { ...person, seen: 'admin', keepsAdmin: false })
+  await post('command', { ...remove, keepsAdmin: false })
+  t.strictSame(sent, [
+    { op: 'user.set', ...person, password: '', seen: 'admin', keepsAdmin: true },
+    { ...remove, keepsAdmin: true },
+  ])
 })
 
 t.test('an unknown time zone is refused before anything is sent', async (t) => {
@@ -162,7 +156,7 @@ t.test('idle units at a site are offered with the address of the portal', async 
     send: (_: number, value: unknown) => sent.push(value),
   }
   await route.answer(visit as never, callerWith({ request: async ({ op }: { op: string }) => answers[op] }))
-  const idle = { site: 'recife', product: 10, name: 'Full', max: 9, used: 2, idle: 4 }
+  const idle = { site: 'recife', product: 10, name: 'Full', min: 6, max: 9, used: 2, idle: 4 }
   t.strictSame(sent, [{ holders: [], sites: [idle], shares: [], portal: 'https://vendor.example/portal/' }])
 })
 

@@ -137,18 +137,23 @@ export class Caller {
    *
    * @param namespace the namespace of the names that `work` uses. Default: a namespace that this caller may use.
    * @param exchange the HTTP request whose IP address the cluster's history records for the changes
+   * @param installation the type of installation whose license units `work` changes
    */
   async withSession<T>(
     work: (session: Session) => Promise<T>,
     namespace?: string,
     exchange?: Exchange,
+    installation?: Parameters<typeof withSession>[0]['installation'],
   ): Promise<T> {
     const deadlineMs = limits.answerMs
     const options = exchange
       ? { ...this.#optionsWithOwnCertificate, from: addressOf(exchange) }
       : this.#options
     const place = namespace ?? defaultNamespace(await this.rights())
-    return withSession({ ...options, namespace: place, ttlMs: deadlineMs, deadlineMs }, work)
+    return withSession(
+      { ...options, namespace: place, ttlMs: deadlineMs, deadlineMs, ...(installation && { installation }) },
+      work,
+    )
   }
 
   /**

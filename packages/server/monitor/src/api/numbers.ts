@@ -8,6 +8,8 @@ export type Balance = Readonly<Record<'issued' | 'documented' | 'declared' | 'sk
 
 export interface CounterRow extends ShownCounter {
   readonly isHeld: boolean
+  /** Of a held counter: the largest number that a database has or a client has reported. */
+  readonly stored?: string | undefined
   /** Absent: a fast sequence does not follow its numbers, and a held counter does not know them all. */
   readonly balance: Balance | undefined
 }
@@ -48,7 +50,11 @@ export interface NamespaceSummary {
 }
 
 export type FoundNumber = ResultOf<'sequence.lookup'> &
-  Pick<Counter, 'namespace' | 'prefix'> & { readonly isHeld: boolean }
+  Pick<Counter, 'namespace' | 'prefix'> & {
+    readonly isHeld: boolean
+    /** Of the declaration of the number's gap. */
+    readonly protocol?: string | undefined
+  }
 
 export interface LookedUp {
   readonly found: readonly FoundNumber[]

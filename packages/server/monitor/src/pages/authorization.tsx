@@ -276,10 +276,10 @@ function EmergencyDialog({ onClose, onDone }: { onClose: () => void; onDone: () 
 function InstallDialog({ file, onClose, onDone }: { file: string; onClose: () => void; onDone: () => void }) {
   const { texts, format, server } = useMonitor()
   const words = texts.authorization
-  const [{ key: changes, lines }, setPreview] = useState<PreviewAnswer>({ lines: [] })
+  const [{ key: changes, replaces: seen, lines }, setPreview] = useState<PreviewAnswer>({ lines: [] })
   const [trouble, setTrouble] = useState('')
   const isAsked = useRef(false)
-  const install = () => server.ask<Changes>('/v1/ops/key.install', { method: 'POST', body: { file } })
+  const install = () => server.ask<Changes>('/v1/ops/key.install', { method: 'POST', body: { file, seen } })
   if (!isAsked.current) {
     isAsked.current = true
     server

@@ -99,13 +99,20 @@ export function NamedPage({ query }: PageProps) {
       {typeof asked === 'object' && (
         <Dialog
           title={words.unassignTitle(asked.user)}
-          sub={`${asked.product} ${asked.name}`}
+          sub={`${asked.product} ${asked.name}, ${texts.installations[asked.installation] ?? asked.installation}`}
           will={[{ tone: 'warn', text: asked.grants > 0 ? words.unassignInUse : words.unassignWill }]}
           back={words.keep}
           action={words.unassign}
           danger
           onAction={async () => {
-            const body = { op: 'license.unassign', product: asked.product, user: asked.user }
+            const { product, installation, user, sinceMs, grants } = asked
+            const body = {
+              op: 'license.unassign',
+              product,
+              installation,
+              user,
+              seen: { sinceMs, isInUse: grants > 0 },
+            }
             await server.ask('/v1/monitor/command', { method: 'POST', body })
             close()
             toast(words.unassigned(asked.user))

@@ -1,10 +1,10 @@
+import { countBetween, valueIn } from '@tranca/protocol/internal/numbers'
 import { limits as wireLimits } from '@tranca/protocol/limits'
 import { Dialog, SelectField, TextField, toast } from '@tranca/web'
 import { useRef, useState } from 'preact/hooks'
 import type { Counter, Doubt, Gap } from '../server/names.ts'
-import { tellIfChanged } from './changed-meanwhile.ts'
 import { useMonitor } from './context.ts'
-import { counterName, scopeOf } from './counter-scope.ts'
+import { counterName } from './counter-scope.ts'
 
 /** Such as "nf, company 01, branch 0101, namespace production". */
 function placeOf(
@@ -20,95 +20,44 @@ const { reasonLengthMin, reasonLengthMax } = wireLimits
 /** Nobody else's names: what is done here belongs to the person who is signed in. */
 export const useOwner = () => useMonitor().me.name || 'monitor'
 
-/** Moves a counter forward. That also ends a hold, in which the last number is stale. So no number is proposed. */
-export function AdvanceDialog({ counter, onClose }: { counter: Counter; onClose: () => void }) {
-  const { texts, server } = useMonitor()
-  const owner = useOwner()
-  const words = texts.numbering
-  const { name, namespace, scope, spec, prefix, last } = counter
-  const [typed, setTyped] = useState('')
-  const [reason, setReason] = useState('')
-  const [isStated, setStated] = useState(false)
-  const [isTried, setTried] = useState(false)
-  const value = typed.trim()
-  const isHeld = counter.heldFrom !== undefined
-  const keepsLast = isHeld && value === last
-  const act = async () => {
-    setTried(true)
-    if (value === '' || reason.trim() === '') return
-    const command = { op: 'sequence.set', owner, name, scope, value, reason: reason.trim() }
-    await server.ask('/v1/monitor/command', { method: 'POST', body: { namespace, ...command } })
-    onClose()
-    toast(words.advanced(name, prefix + value))
-  }
-  const place = [scopeOf(scope, words), `namespace ${namespace}`].filter(Boolean).join(', ')
-  const lastText = last ? (isHeld ? words.lastKnown : words.lastIs)(prefix + last) : ''
-  return (
-    <Dialog
-      title={(isHeld ? words.releaseTitle : words.advanceTitle)(name)}
-      sub={`${name}, ${place}. ${lastText}`}
-      will={[
-        ...(isHeld ? [{ tone: 'bad', text: words.heldWill } as const] : []),
-        { tone: 'warn', text: words.advanceWill },
-        { tone: 'info', text: words.advanceNever },
-      ]}
-      back={words.keep}
-      action={isHeld ? words.release : words.advance}
-      disabled={keepsLast && !isStated}
-      onAction={act}
-      onClose={onClose}
-    >
-      <TextField
-        label={isHeld ? words.largestInErp : words.newLast}
-        hint={words.width(spec.width)}
-        class="code"
-        value={typed}
-        maxLength={spec.width}
-        error={isTried && value === '' ? words.numberMissing : undefined}
-        onInput={(event) => setTyped(event.currentTarget.value)}
-      />
-      {keepsLast && (
-        <label class="check">
-          <input
-            type="checkbox"
-            checked={isStated}
-            onChange={(event) => setStated(event.currentTarget.checked)}
-          />
-          {words.noLaterNumber(prefix + value)}
-        </label>
-      )}
-      <TextField
-        label={words.reason}
-        value={reason}
-        maxLength={reasonLengthMax}
-        error={isTried && reason.trim() === '' ? texts.connections.reasonMissing : undefined}
-        onInput={(event) => setReason(event.currentTarget.value)}
-      />
-    </Dialog>
-  )
-}
-
 /** Takes free numbers out for good, with the reason that the tax authority wants. */
 export function GapDialog({
   numbers,
   onClose,
 }: {
-  numbers: Pick<Gap, 'name' | 'namespace' | 'scope' | 'from' | 'to' | 'count'>
+  numbers: Pick<Gap, 'name' | 'namespace' | 'scope' | 'prefix' | 'from' | 'to' | 'count'> & {
+    readonly spec?: Counter['spec']
+  }
   onClose: () => void
 }) {
   const { texts, format, server } = useMonitor()
   const owner = useOwner()
   const words = texts.numbering
-  const { name, namespace, scope, count: free } = numbers
+  const { name, namespace, scope, prefix, count: free } = numbers
   const [from, setFrom] = useState(numbers.from)
   const [to, setTo] = useState(numbers.to)
   const [reason, setReason] = useState('')
   const [isTried, setTried] = useState(false)
   const isShort = reason.trim().length < reasonLengthMin
+  // Without the definition, the digits that the numbers are written with say how the sequence counts.
+  const form =
+    numbers.spec ??
+    ({
+      digits: /^\d+$/.test(numbers.from + numbers.to) ? 'decimal' : 'soma1',
+      width: numbers.from.length,
+    } as const)
+  const [first, last] = [from, to].map((typed) => valueIn(typed.trim(), form, [prefix]))
+  const size = first && last ? countBetween(first, last, form.digits) : undefined
+  const wrongRange =
+    size === 0n
+      ? words.endsBefore
+      : size !== undefined && size > free
+        ? words.freeNow(format.number(free))
+        : undefined
   const act = async () => {
     setTried(true)
-    if (isShort) return
-    const range = { from: from.trim(), to: to.trim(), reason: reason.trim() }
+    if (isShort || size === undefined || wrongRange !== undefined) return
+    const range = { from: first, to: last, reason: reason.trim() }
     const { count } = await server.ask<{ count: number }>('/v1/monitor/command', {
       method: 'POST',
       body: { namespace, op: 'sequence.gap', owner, name, scope, ...range },
@@ -120,7 +69,8 @@ export function GapDialog({
     <Dialog
       title={words.gapTitle(name)}
       sub={`${placeOf(numbers, words)}. ${words.freeNow(format.number(free))}`}
-      will={[{ tone: 'warn', text: words.gapWill }]}
+      fieldsFirst
+      will={size && !wrongRange ? [{ tone: 'warn', text: words.gapWill(format.number(Number(size))) }] : []}
       back={words.keep}
       action={words.declare}
       danger
@@ -132,12 +82,14 @@ export function GapDialog({
           label={words.from}
           class="code"
           value={from}
+          error={isTried && first === undefined ? words.noNumber(form.width) : undefined}
           onInput={(event) => setFrom(event.currentTarget.value)}
         />
         <TextField
           label={words.to}
           class="code"
           value={to}
+          error={!isTried ? undefined : last === undefined ? words.noNumber(form.width) : wrongRange}
           onInput={(event) => setTo(event.currentTarget.value)}
         />
       </div>
@@ -229,6 +181,9 @@ export function SettleDialog({ doubt, onClose }: { doubt: Doubt; onClose: () => 
 
 const endings = ['filed', 'accepted', 'rejected', 'reopened', 'used'] as const
 
+/** The receipt number (`nProt`) of the Brazilian tax authority. */
+const PROTOCOL = /^\d{15,17}$/
+
 /** Writes down what the tax authority knows of a gap. */
 export function FileDialog({ gap, onClose }: { gap: Gap; onClose: () => void }) {
   const { texts, server } = useMonitor()
@@ -236,41 +191,44 @@ export function FileDialog({ gap, onClose }: { gap: Gap; onClose: () => void }) 
   const words = texts.numbering
   const { id, namespace, name, prefix, from, to, filing } = gap
   const [state, setState] = useState<(typeof endings)[number]>(
-    filing?.state === 'filed' || filing?.state === 'exported' ? 'accepted' : 'filed',
+    filing?.state === 'filed' || filing?.state === 'exported' || filing?.state === 'accepted'
+      ? 'accepted'
+      : 'filed',
   )
-  const seen = useRef<string>(filing?.state ?? 'open')
+  const seen = useRef({ state: filing?.state ?? 'open', protocol: filing?.protocol ?? '' })
   const [answer, setAnswer] = useState('')
   const [isTried, setTried] = useState(false)
-  const needsAnswer = (state === 'accepted' || state === 'rejected') && answer.trim() === ''
+  const hasProtocol = state === 'accepted' || state === 'filed'
+  const protocol = hasProtocol ? answer.replaceAll(/[\s.]/g, '') : ''
+  const isAnswer = state === 'accepted' || state === 'rejected'
+  const wrong =
+    isAnswer && answer.trim() === ''
+      ? words.answerMissing
+      : protocol !== '' && !PROTOCOL.test(protocol)
+        ? words.noProtocol
+        : undefined
+  const note = async (next: (typeof endings)[number], said: { protocol?: string; code?: string }) => {
+    const body = {
+      namespace,
+      op: 'sequence.file',
+      owner,
+      name,
+      gaps: [id],
+      state: next,
+      seen: seen.current,
+      ...said,
+    }
+    await server.ask('/v1/monitor/command', { method: 'POST', body })
+    seen.current = { ...seen.current, state: next }
+  }
   const act = async () => {
     setTried(true)
-    if (needsAnswer) return
-    const note = async (next: string, said: object) => {
-      await server.ask('/v1/monitor/command', {
-        method: 'POST',
-        body: {
-          namespace,
-          op: 'sequence.file',
-          owner,
-          name,
-          gaps: [id],
-          state: next,
-          seen: seen.current,
-          ...said,
-        },
-      })
-      seen.current = next
-    }
-    // Only what was sent has an answer.
-    const isSent = filing?.state === 'filed' || filing?.state === 'exported'
-    try {
-      if ((state === 'accepted' || state === 'rejected') && !isSent) await note('filed', {})
-      await note(state, state === 'rejected' ? { code: answer.trim() } : { protocol: answer.trim() })
-      toast(words.noted)
-    } catch (error) {
-      tellIfChanged(error, texts)
-    }
+    if (wrong !== undefined) return
+    // Only what was sent has an answer. The same answer again corrects its protocol or code.
+    if (isAnswer && ![state, 'filed', 'exported'].includes(seen.current.state)) await note('filed', {})
+    await note(state, state === 'rejected' ? { code: answer.trim() } : { protocol })
     onClose()
+    toast(words.noted)
   }
   return (
     <Dialog
@@ -297,7 +255,7 @@ export function FileDialog({ gap, onClose }: { gap: Gap; onClose: () => void }) 
           label={state === 'rejected' ? words.code : words.protocol}
           value={answer}
           maxLength={60}
-          error={isTried && needsAnswer ? words.answerMissing : undefined}
+          error={isTried ? wrong : undefined}
           onInput={(event) => setAnswer(event.currentTarget.value)}
         />
       )}

@@ -2,7 +2,6 @@ import type { ResultOf } from '@tranca/client'
 import { personRoles } from '@tranca/protocol/roles'
 import { Dialog, Empty, Panel, Rows, SelectField, TextField, toast, useAnswer, useLive } from '@tranca/web'
 import { useState } from 'preact/hooks'
-import { tellIfChanged } from './changed-meanwhile.ts'
 import { useMonitor } from './context.ts'
 import { Loading } from './loading.tsx'
 import { PageHead } from './page-head.tsx'
@@ -20,11 +19,15 @@ export function PeoplePage() {
   const [asked, setAsked] = useState<Asked>()
   const words = texts.people
   const isAdmin = me.role === 'admin'
-  const close = () => setAsked(undefined)
-  const done = (title?: string) => {
-    close()
+  const admins = value?.users.filter(({ role }) => role === 'admin') ?? []
+  const isLastAdmin = (person: Person) => admins.length === 1 && admins[0]!.name === person.name
+  const close = () => {
+    setAsked(undefined)
     reload()
-    if (title !== undefined) toast(title)
+  }
+  const done = (title: string) => {
+    close()
+    toast(title)
   }
   return (
     <>
@@ -90,19 +93,18 @@ export function PeoplePage() {
       {asked?.action === 'remove' ? (
         <Dialog
           title={words.removeTitle(asked.person.name)}
-          will={[{ tone: 'warn', text: words.removeWill }]}
+          will={
+            isLastAdmin(asked.person)
+              ? [{ tone: 'bad', text: words.lastAdmin }]
+              : [{ tone: 'warn', text: asked.person.name === me.name ? words.removeOwn : words.removeWill }]
+          }
           back={words.keep}
-          action={words.remove}
+          action={isLastAdmin(asked.person) ? undefined : words.remove}
           danger
           onAction={async () => {
             const body = { op: 'user.remove', name: asked.person.name, seen: asked.person.role }
-            try {
-              await server.ask('/v1/monitor/command', { method: 'POST', body })
-              done(words.removed(asked.person.name))
-            } catch (error) {
-              tellIfChanged(error, texts)
-              done()
-            }
+            await server.ask('/v1/monitor/command', { method: 'POST', body })
+            done(words.removed(asked.person.name))
           }}
           onClose={close}
         />
@@ -128,7 +130,7 @@ function PersonDialog({
 }: {
   person: Person | undefined
   taken: readonly string[]
-  onDone: (title?: string) => void
+  onDone: (title: string) => void
   onClose: () => void
 }) {
   const { texts, server } = useMonitor()
@@ -138,19 +140,14 @@ function PersonDialog({
   const [password, setPassword] = useState('')
   const [isTried, setTried] = useState(false)
   const wanted = name.trim()
-  const isTaken = person === undefined && taken.includes(wanted)
+  const isTaken = person === undefined && taken.some((one) => one.toLowerCase() === wanted.toLowerCase())
   const isShort = password.length < passwordMin && !(person !== undefined && password === '')
   const act = async () => {
     setTried(true)
     if (wanted === '' || isTaken || isShort) return
     const body = { name: wanted, role, password, seen: person?.role ?? 'none' }
-    try {
-      await server.ask('/v1/monitor/people', { method: 'POST', body })
-      onDone(words.saved(wanted))
-    } catch (error) {
-      tellIfChanged(error, texts)
-      onDone()
-    }
+    await server.ask('/v1/monitor/people', { method: 'POST', body })
+    onDone(words.saved(wanted))
   }
   return (
     <Dialog

@@ -7,7 +7,10 @@ import { useMonitor } from './context.ts'
 const typingMs = 250
 
 /** For a dialog: whom a change would shut out. Its action is disabled until the cluster has answered. */
-export function usePreview(change: PreviewRequest | undefined): {
+export function usePreview(
+  change: PreviewRequest | undefined,
+  explain = (error: Error) => error.message,
+): {
   readonly will: readonly Consequence[]
   readonly disabled: boolean
 } {
@@ -24,7 +27,7 @@ export function usePreview(change: PreviewRequest | undefined): {
     const timer = setTimeout(() => {
       server.ask<PreviewAnswer>('/v1/monitor/preview', { method: 'POST', body: JSON.parse(asked) }).then(
         ({ lines }) => show(lines),
-        (error: Error) => show([{ tone: 'warn', text: error.message }]),
+        (error: Error) => show([{ tone: 'warn', text: explain(error) }]),
       )
     }, typingMs)
     return () => {

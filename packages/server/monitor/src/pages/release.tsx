@@ -1,9 +1,20 @@
 import { limits as wireLimits } from '@tranca/protocol/limits'
-import { type Consequence, Dialog, type Page, SelectField, TextField, toast, useLive } from '@tranca/web'
+import {
+  type Consequence,
+  Dialog,
+  Notice,
+  type Page,
+  SelectField,
+  TextField,
+  toast,
+  useLive,
+} from '@tranca/web'
 import { useEffect, useState } from 'preact/hooks'
 import type { Connection } from '../server/lists/connections.ts'
 import type { ProductUse } from '../server/lists/products.ts'
+import type { Sharers } from '../server/sharers.ts'
 import { useMonitor } from './context.ts'
+import { useOnce } from './use-once.ts'
 
 const minuteMs = 60_000
 const coolDowns = [0, 5, 10, 30, 60]
@@ -23,34 +34,35 @@ export function ReleaseDialog({
   const words = texts.connections
   const { grant, product, unit, installation, name, sinceMs } = connection
   const user = connection.userName ?? (connection.user || connection.owner)
-  const [together, setTogether] = useState<readonly Connection[]>([connection])
+  const { value: sharers, trouble } = useOnce<Sharers>(`/v1/monitor/sharers?grant=${grant}`)
+  const count = sharers?.seen.grants ?? 1
   const [queued, setQueued] = useState(0)
   const [reason, setReason] = useState(suggested)
   const [isMissing, setMissing] = useState(false)
   const [minutes, setMinutes] = useState(10)
   useEffect(() => {
-    const asked = new URLSearchParams({ productId: String(product), size: '200', user: connection.user })
-    server.ask<Page<Connection>>(`/v1/monitor/connections?${asked}`).then(
-      ({ rows }) => {
-        const same = rows.filter((row) => row.unit === unit && row.installation === installation && unit > 0)
-        setTogether(same.length > 0 ? same : [connection])
-      },
-      () => undefined,
-    )
     // By its key: there may be many products whose numbers begin with this one.
     server.ask<Page<ProductUse>>(`/v1/monitor/products?size=1&keep=${product}/${installation}`).then(
       ({ kept }) => setQueued(kept[0]?.queued ?? 0),
       () => undefined,
     )
-  }, [server, connection, product, unit, installation])
-  const places = [...new Set(together.map(({ featureName, client }) => `${featureName || name}, ${client}`))]
+  }, [server, product, installation])
+  const placeOf = (one: Connection) => {
+    const other = one.user === connection.user ? '' : (one.userName ?? (one.user || one.owner))
+    return [other, one.featureName || name, one.client].filter(Boolean).join(', ')
+  }
+  const shown = sharers?.shown ?? []
+  const places = [
+    ...new Set(shown.map(placeOf)),
+    ...(count > shown.length ? [texts.locks.others(count - shown.length)] : []),
+  ]
   const will: Consequence[] = [
-    together.length > 1
+    count > 1
       ? {
           tone: 'bad',
           text: (
             <>
-              <b>{words.together(together.length)}</b>
+              <b>{words.together(count)}</b>
               {words.togetherWhy} {places.join('; ')}
             </>
           ),
@@ -64,7 +76,13 @@ export function ReleaseDialog({
       setMissing(true)
       return
     }
-    const body = { op: 'license.forceRelease', grant, coolDownMs: minutes * minuteMs, reason: reason.trim() }
+    const body = {
+      op: 'license.forceRelease',
+      grant,
+      coolDownMs: minutes * minuteMs,
+      reason: reason.trim(),
+      seen: sharers?.seen,
+    }
     const { ended, staysInUse } = await server.ask<{ ended: number; staysInUse?: boolean }>(
       '/v1/monitor/command',
       {
@@ -81,8 +99,9 @@ export function ReleaseDialog({
       sub={words.releaseSub(`${name} (${words.unit(product, unit)})`, format.moment(sinceMs, nowMs()))}
       will={will}
       back={words.keep}
-      action={connection.isSeat && together.length === 1 ? words.release : words.action(together.length)}
+      action={connection.isSeat && count === 1 ? words.release : words.action(count)}
       danger
+      disabled={sharers === undefined}
       onAction={release}
       onClose={onClose}
     >
@@ -105,6 +124,7 @@ export function ReleaseDialog({
           </option>
         ))}
       </SelectField>
+      {trouble !== '' && <Notice tone="bad" title={trouble} />}
     </Dialog>
   )
 }

@@ -4,7 +4,6 @@ import type { Connection } from '../server/lists/connections.ts'
 import type { Remedies } from '../server/remedies.ts'
 import type { Shortage, WantedUnits } from '../server/shortages.ts'
 import type { ShortageTexts } from '../texts/shortage-pt-br.ts'
-import { tellIfChanged } from './changed-meanwhile.ts'
 import { to, useMonitor } from './context.ts'
 import { ReleaseDialog } from './release.tsx'
 
@@ -96,18 +95,16 @@ export function MoveDialog({ shortage, onClose }: Props) {
   const { value, trouble, reload } = useRemedies(shortage)
   const [failure, setFailure] = useState('')
   const isAdmin = me.role === 'admin'
-  const takeBack = async ({ site, product, max, used }: Remedies['sites'][number]) => {
-    const body = { op: 'site.delegate', site, product, min: used, max, seen: max }
+  const takeBack = async ({ site, product, min, max, used }: Remedies['sites'][number]) => {
+    const body = { op: 'site.delegate', site, product, min: used, max, seen: { min, max } }
     try {
-      await server.ask('/v1/monitor/command', { method: 'POST', body }).then(
-        () => toast(words.takenBack(site)),
-        (error: unknown) => tellIfChanged(error, texts),
-      )
+      await server.ask('/v1/monitor/command', { method: 'POST', body })
+      toast(words.takenBack(site))
       setFailure('')
-      reload()
     } catch (error) {
       setFailure((error as Error).message)
     }
+    reload()
   }
   return (
     <Dialog title={words.moveTitle(shortage.what)} sub={words.moveSub} back={texts.close} onClose={onClose}>

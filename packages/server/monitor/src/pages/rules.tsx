@@ -1,5 +1,17 @@
 import type { ResultOf } from '@tranca/client'
-import { Dialog, Empty, Panel, Rows, SelectField, TextField, toast, useAnswer, useLive } from '@tranca/web'
+import { limits as wireLimits } from '@tranca/protocol/limits'
+import {
+  Dialog,
+  Empty,
+  Panel,
+  Problem,
+  Rows,
+  SelectField,
+  TextField,
+  toast,
+  useAnswer,
+  useLive,
+} from '@tranca/web'
 import { useEffect, useState } from 'preact/hooks'
 import type { RuleOrigins } from '../server/rule-origins.ts'
 import { useMonitor } from './context.ts'
@@ -124,13 +136,19 @@ export function RulesPage() {
           back={words.keep}
           action={words.remove}
           danger
-          onAction={() => save(without(removed, found.rules))}
+          onAction={() => {
+            const rules = without(removed, found.rules)
+            if (rules.length === found.rules.length) throw new Error(words.isGone)
+            return save(rules)
+          }}
           onClose={() => setAsked(undefined)}
         />
       )}
     </>
   )
 }
+
+const minutesMax = wireLimits.waitMaxMs / minuteMs
 
 function RuleDialog({
   present,
@@ -154,7 +172,9 @@ function RuleDialog({
   const wrong = {
     product: product.trim() !== '' && !isNumber(product),
     subject: type !== 'all' && subject.trim() === '',
-    amount: needsAmount && !isNumber(amount),
+    amount:
+      needsAmount &&
+      !(isNumber(amount) && (!timed.has(kind) || (Number(amount) >= 1 && Number(amount) <= minutesMax))),
   }
   const isWrong = Object.values(wrong).some(Boolean)
   const rule: Rule = {
@@ -164,10 +184,27 @@ function RuleDialog({
     ...(counted.has(kind) && { amount: Number(amount) }),
     ...(timed.has(kind) && { ms: Number(amount) * minuteMs }),
   }
-  const preview = usePreview(isWrong ? undefined : { rules: [...present, rule] })
+  const labels: Readonly<Record<string, string>> = {
+    product: words.productNumber,
+    'subject.type': words.subject,
+    'subject.value': words.subjectName,
+    amount: words.units,
+  }
+  /** The cluster names a field by its path, such as `rules[0].amount`. */
+  const explain = (error: Error) => {
+    const { field = '', value } =
+      error instanceof Problem ? (error.fields as { field?: string; value?: unknown }) : {}
+    const path = field.replace(/^rules\[\d+\]\./, '')
+    const text = path in labels ? error.message.replace(field, labels[path]!) : error.message
+    return path === 'subject.type' ? text.replace(`: ${value} `, `: ${words.subjects[type]} `) : text
+  }
+  const preview = usePreview(isWrong ? undefined : { rules: [...present, rule] }, explain)
   const act = async () => {
     setTried(true)
-    if (!isWrong) await onSave(rule)
+    if (isWrong) return
+    await onSave(rule).catch((cause: Error) => {
+      throw new Error(explain(cause), { cause })
+    })
   }
   return (
     <Dialog
@@ -227,7 +264,13 @@ function RuleDialog({
           label={timed.has(kind) ? words.minutes : words.units}
           inputMode="numeric"
           value={amount}
-          error={isTried && wrong.amount ? words.number : undefined}
+          error={
+            isTried && wrong.amount
+              ? timed.has(kind)
+                ? words.minutesRange(minutesMax)
+                : words.number
+              : undefined
+          }
           onInput={(event) => setAmount(event.currentTarget.value)}
         />
       )}

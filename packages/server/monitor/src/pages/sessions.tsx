@@ -124,6 +124,8 @@ export function SessionsPage({ query }: PageProps) {
   )
 }
 
+const kindsHeld = ['locks', 'grants', 'reservations', 'codes', 'permits'] as const
+
 function EndDialog({ row, onClose }: { row: SessionRow; onClose: () => void }) {
   const { texts, format, server } = useMonitor()
   const words = texts.sessions
@@ -133,18 +135,17 @@ function EndDialog({ row, onClose }: { row: SessionRow; onClose: () => void }) {
   const act = async () => {
     setMissing(reason.trim() === '')
     if (reason.trim() === '') return
-    const body = { op: 'session.end', session, reason: reason.trim() }
+    const seen = kindsHeld.filter((kind) => (row[kind] ?? 0) > 0)
+    const body = { op: 'session.end', session, reason: reason.trim(), seen }
     await server.ask('/v1/monitor/command', { method: 'POST', body })
     onClose()
     toast(words.ended(client))
   }
-  const held = (['locks', 'grants', 'reservations', 'codes', 'permits', 'waiting'] as const).flatMap(
-    (kind): Consequence[] => {
-      const count = row[kind] ?? 0
-      const tone = kind === 'locks' || kind === 'grants' ? 'bad' : 'warn'
-      return count === 0 ? [] : [{ tone, text: words.loses[kind](format.number(count), count) }]
-    },
-  )
+  const held = ([...kindsHeld, 'waiting'] as const).flatMap((kind): Consequence[] => {
+    const count = row[kind] ?? 0
+    const tone = kind === 'locks' || kind === 'grants' ? 'bad' : 'warn'
+    return count === 0 ? [] : [{ tone, text: words.loses[kind](format.number(count), count) }]
+  })
   return (
     <Dialog
       title={words.endTitle(client)}

@@ -14,7 +14,6 @@ import {
 import { useState } from 'preact/hooks'
 import type { SiteShare } from '../server/lists/sites.ts'
 import type { OwnSite } from '../server/own-site.ts'
-import { tellIfChanged } from './changed-meanwhile.ts'
 import { useMonitor } from './context.ts'
 import { ExportLink } from './export-link.tsx'
 import { Loading } from './loading.tsx'
@@ -177,12 +176,10 @@ function CenterPage({ query }: PageProps) {
               product: asked.product,
               min: 0,
               max: 0,
-              seen: asked.max,
+              seen: { min: asked.min, max: asked.max },
             }
-            await server.ask('/v1/monitor/command', { method: 'POST', body }).then(
-              () => toast(words.recalled(asked.site)),
-              (error: unknown) => tellIfChanged(error, texts),
-            )
+            await server.ask('/v1/monitor/command', { method: 'POST', body })
+            toast(words.recalled(asked.site))
             close()
           }}
           onClose={close}

@@ -1,6 +1,5 @@
 import type { Admin, RequestOf } from '@tranca/client'
 import type { ExtraRoute } from '@tranca/gateway'
-import { HttpError } from '@tranca/http'
 import { expect } from '@tranca/messages'
 import { personRoles } from '@tranca/protocol'
 import { hashPassword } from '@tranca/web/server'
@@ -40,27 +39,17 @@ export const actionRoutes: readonly ExtraRoute[] = [
     path: '/v1/monitor/command',
     scope: 'namespace',
     answer: async (visit, caller) => {
-      const { namespace, seen, ...request } = await visit.json()
+      const { namespace, installation, ...request } = await visit.json()
       const { op } = request
       if (!known.has(String(op))) throw wrongField('op', String(op), expect('anyOf', { options: commands }))
       // The client checks the fields, and the nodes the rights.
-      const command = request as unknown as RequestOf<PageCommand>
-      if (op === 'site.delegate' && seen !== undefined) {
-        const { sites } = await caller.admin.request({ op: 'site.list' })
-        const products = sites.find(({ site }) => site === request.site)?.products
-        const { max = 0 } = products?.find(({ product }) => product === request.product) ?? {}
-        mustBeAsSeen(`the units of ${request.site}`, seen, max)
-      }
-      if (op === 'user.remove' && seen !== undefined)
-        await mustHaveRole(caller.admin, String(request.name), seen)
+      const command = {
+        ...request,
+        ...(op === 'user.remove' && { keepsAdmin: true }),
+      } as RequestOf<PageCommand>
+      const type = installation as RequestOf<'license.named'>['installation']
       const place = typeof namespace === 'string' && namespace !== '' ? namespace : undefined
-      if (op === 'sequence.file' && seen !== undefined) {
-        const [id = 0] = Array.isArray(request.gaps) ? request.gaps : []
-        const asked = { namespace: place ?? '', name: String(request.name), after: String(id - 1), limit: 1 }
-        const { gaps } = await caller.admin.request({ op: 'sequence.gaps', ...asked })
-        mustBeAsSeen(`the declaration of gap ${id}`, seen, gaps[0]?.filing?.state ?? 'open')
-      }
-      visit.send(200, await caller.withSession((session) => session.request(command), place, visit))
+      visit.send(200, await caller.withSession((session) => session.request(command), place, visit, type))
     },
   },
   previewRoute,
@@ -108,31 +97,23 @@ export const actionRoutes: readonly ExtraRoute[] = [
       // A hash takes time on purpose: only administrators may ask for one.
       const { role: own } = await caller.principal()
       const hash = password === '' || own !== 'admin' ? '' : await hashPassword(password)
-      if (seen !== undefined) await mustHaveRole(caller.admin, name, seen)
       // A local user of such a name would shut its namesake of the directory out.
-      if (name.startsWith(DIRECTORY_PREFIX) && (await roleOf(caller.admin, name)) === 'none')
+      if (name.startsWith(DIRECTORY_PREFIX) && !(await isUser(caller.admin, name)))
         throw wrongField('name', name, expect('localName', { prefix: DIRECTORY_PREFIX }))
-      const request = { op: 'user.set', name, role: known, password: hash } as const
+      const request = {
+        op: 'user.set',
+        name,
+        role: known,
+        password: hash,
+        seen,
+        keepsAdmin: true,
+      } as RequestOf<'user.set'>
       visit.send(200, await caller.withSession((session) => session.request(request), undefined, visit))
     },
   },
 ]
 
-async function mustHaveRole(admin: Admin, name: string, seen: unknown): Promise<void> {
-  mustBeAsSeen(name, seen, await roleOf(admin, name))
-}
-
-async function roleOf(admin: Admin, name: string): Promise<string> {
+async function isUser(admin: Admin, name: string): Promise<boolean> {
   const { users } = await admin.request({ op: 'user.list' })
-  return users.find((user) => user.name === name)?.role ?? 'none'
-}
-
-/**
- * For commands that have no version in the ledger: a form names what it has shown, so that it does not undo a colleague's change.
- * The comparison is a read before the command, so two saves within the same milliseconds may both pass.
- */
-function mustBeAsSeen(what: string, seen: unknown, present: string | number): void {
-  if (seen === present) return
-  const detail = { field: 'seen', value: String(seen), expected: String(present) }
-  throw new HttpError(409, 'changedMeanwhile', `somebody has changed ${what} meanwhile`, detail)
+  return users.some((user) => user.name === name)
 }

@@ -10,6 +10,8 @@ export interface PreviewAnswer {
   readonly lines: readonly PreviewLine[]
   /** What a key changes. */
   readonly key?: ResultOf<'key.install'>
+  /** The serial of the key with which it was compared. */
+  readonly replaces?: number
 }
 
 /** Whom a change would shut out, in the words of the command line. The client checks the fields, and the nodes the rights. */
@@ -21,8 +23,9 @@ export const previewRoute: ExtraRoute = {
     const { file, rules, share } = (await visit.json()) as PreviewRequest
     const texts = wordings[visit.language]
     if (file !== undefined) {
+      const { serial: replaces } = await admin.request({ op: 'key.show' })
       const key = await admin.request({ op: 'key.install', file, dryRun: true })
-      visit.send(200, { key, lines: previewLines(key.preview!, texts) } satisfies PreviewAnswer)
+      visit.send(200, { key, replaces, lines: previewLines(key.preview!, texts) } satisfies PreviewAnswer)
       return
     }
     const preview = await admin.request({ op: 'license.preview', rules, share }).catch((error: unknown) => {

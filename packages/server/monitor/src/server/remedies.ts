@@ -10,7 +10,9 @@ export interface Remedies {
   /** One connection for each unit whose release frees it, the longest without activity first. */
   readonly holders: readonly Connection[]
   /** Units that sites keep and do not use. */
-  readonly sites: readonly (Required<Pick<SiteShare, 'site' | 'product' | 'name' | 'max' | 'used'>> & {
+  readonly sites: readonly (Required<
+    Pick<SiteShare, 'site' | 'product' | 'name' | 'min' | 'max' | 'used'>
+  > & {
     readonly idle: number
   })[]
   /** Free units of the other share of this key: development for production, and the other way round. */
@@ -83,6 +85,6 @@ function idleHolders(connections: readonly Connection[], pools: readonly Product
 function idleAtSites(shares: readonly SiteShare[], products: ReadonlySet<number>): Remedies['sites'] {
   return shares.flatMap(({ site, product = 0, name = '', min = 0, max = 0, lent = 0, used = 0 }) => {
     const idle = Math.min(min, lent) - used
-    return products.has(product) && idle > 0 ? [{ site, product, name, max, used, idle }] : []
+    return products.has(product) && idle > 0 ? [{ site, product, name, min, max, used, idle }] : []
   })
 }

@@ -40,6 +40,7 @@ import { Readings, type UsageBy } from './readings.ts'
 import { Recent } from './recent.ts'
 import { remediesRoute } from './remedies.ts'
 import { RuleHistory } from './rule-origins.ts'
+import { sharersRoute } from './sharers.ts'
 import { Tickets } from './tickets.ts'
 import { withWaiters } from './waiters.ts'
 import { wordings } from './wordings.ts'
@@ -114,6 +115,7 @@ function cacheOf(readings: Readings, options: MonitorOptions) {
     },
     remediesRoute(readings, options.vendorUrl),
     ownSiteRoute(readings),
+    sharersRoute(readings),
     ...numbersRoutes(readings),
     ...lists(readings, history, options),
   ]

@@ -184,6 +184,8 @@ function answerNow(admin: Admin, denial: Denial): Promise<Explained> {
 
 /** The first name is enough to know whom to ask, and no more than that. */
 function firstName(user: string): string {
-  const [first = ''] = user.split(/[\s._@\\/-]+/).filter((part) => part !== '')
+  // Windows puts the domain before the login, as in EMPRESA\maria.luz.
+  const login = user.replace(/^[^\\]*\\(?=.)/, '')
+  const [first = ''] = login.split(/[\s._@\\/-]+/).filter((part) => part !== '')
   return first.charAt(0).toUpperCase() + first.slice(1)
 }

@@ -504,6 +504,8 @@ export const ptBr = {
     drainLeader: (name: string) => `${name} passa a liderança.`,
     drainFor: 'Duração',
     untilUndrained: 'até que alguém o devolva ao serviço',
+    drainLast: (name: string) =>
+      `${name} não pode ser drenado, porque nenhum outro membro poderia liderar. Antes, devolva outro membro ao serviço, com o seu hardlock se a chave exigir um.`,
     drainAnyway: (name: string) => `Drenar mesmo assim. Sei que parar ${name} pode parar o cluster.`,
     stopUnknown: (name: string) => `Não se sabe se o cluster continua sem ${name}.`,
     drainVotes: 'Ele continua a votar e a guardar os dados.',
@@ -640,6 +642,9 @@ export const ptBr = {
     takeWill: 'Quem está com ela a perde agora. Se ainda estiver gravando, pode estragar os dados.',
     takeNext: (count: number) =>
       `${count} ${plural(count, 'pedido espera', 'pedidos esperam')}: o primeiro a recebe na hora.`,
+    takeFrom: 'Tirar de',
+    takeAll: (count: number) => `todos os ${count} donos`,
+    takeNobody: 'Ninguém está com ela agora.',
     takeFree: 'Ninguém espera: ela fica livre.',
     keep: 'Manter',
     taken: (name: string) => `${name} foi liberada.`,
@@ -716,6 +721,8 @@ export const ptBr = {
     protocol: 'Protocolo',
     code: 'Código da rejeição',
     answerMissing: 'Copie o número que a Sefaz respondeu.',
+    noProtocol:
+      'Um protocolo da Sefaz tem de 15 a 17 dígitos. Para outro órgão, use o comando tranca sequence file.',
     noted: 'Anotado.',
     gapKinds: {
       jump: 'pulados por um avanço',
@@ -731,16 +738,24 @@ export const ptBr = {
     lastKnown: (value: string) => `O cluster só conhece os números até ${value}.`,
     heldWill:
       'O cluster foi restaurado ou voltou no tempo, e pode haver documentos com números posteriores. Se você informar um número baixo demais, eles serão emitidos de novo.',
-    largestInErp: 'Maior número no ERP, sem o prefixo',
+    largestInErp: 'Maior número no ERP',
     noLaterNumber: (value: string) => `Conferi no ERP que nenhum documento tem número posterior a ${value}.`,
     numberMissing: 'Informe o número.',
     advance: 'Avançar',
     advanceTitle: (name: string) => `Avançar ${name}?`,
     lastIs: (value: string) => `O último número emitido é ${value}.`,
-    advanceWill:
-      'Os números pulados nunca serão emitidos. Em uma sequência sem lacunas, eles viram uma lacuna.',
-    advanceNever: 'Um contador nunca volta para trás.',
-    newLast: 'Novo último número, sem o prefixo',
+    storedIs: (value: string) => `O ERP já gravou ${value}.`,
+    noNumber: (width: number) => `Este não é um número da sequência, que tem ${width} dígitos.`,
+    belowStored: (value: string) =>
+      `O ERP já gravou ${value}. Com um número menor, haveria números repetidos.`,
+    belowLast: (value: string) => `O contador já está em ${value}, e não volta para trás.`,
+    advanceWill: (count: string, value: string) =>
+      `Isto pula ${count} ${count === '1' ? 'número' : 'números'}, até ${value}. Em uma sequência sem lacunas, os números pulados viram uma lacuna.`,
+    skipMeant: (count: string) => `Quero mesmo pular ${count} números.`,
+    advanceUndo:
+      'Até a emissão do próximo número, o comando tranca sequence undo desfaz isto. Depois, é definitivo.',
+    releaseIsFinal: 'A liberação não pode ser desfeita.',
+    newLast: 'Novo último número',
     width: (width: number) => `${width} dígitos. O próximo número vem depois dele.`,
     advanced: (name: string, value: string) => `${name} continua depois de ${value}.`,
     declare: 'Criar lacuna',
@@ -749,7 +764,9 @@ export const ptBr = {
       count === '1'
         ? '1 número devolvido pode virar lacuna.'
         : `${count} números devolvidos podem virar lacuna.`,
-    gapWill: 'Estes números nunca mais serão emitidos.',
+    gapWill: (count: string) =>
+      count === '1' ? '1 número nunca mais será emitido.' : `${count} números nunca mais serão emitidos.`,
+    endsBefore: 'O último número não pode ser menor que o primeiro.',
     from: 'Do número',
     to: 'Até o número',
     reasonHint: (min: number, max: number) => `De ${min} a ${max} letras: a Sefaz pede o motivo.`,
@@ -882,7 +899,7 @@ export const ptBr = {
     },
     means: {
       reserve: 'Guarda unidades para alguém, mesmo que não as use.',
-      max: 'Ninguém do grupo passa deste número de unidades.',
+      max: 'Todos os que estão na regra, somados, recebem no máximo este número de unidades.',
       include: 'Só quem está em uma regra destas usa o produto.',
       exclude: 'Quem está na regra não usa o produto.',
       idle: 'Libera a unidade de quem fica parado por este tempo.',
@@ -929,6 +946,8 @@ export const ptBr = {
     productNumber: 'Número do produto',
     productHint: 'Vazio: a regra vale para cada produto.',
     number: 'Digite um número inteiro.',
+    minutesRange: (max: number) => `Digite um número inteiro de 1 a ${max}.`,
+    isGone: 'Outra pessoa acabou de mudar ou remover esta regra. Confira a lista de novo.',
     units: 'Unidades',
     minutes: 'Minutos',
     none: 'Nenhuma regra',
@@ -989,6 +1008,8 @@ export const ptBr = {
     changeTitle: (name: string) => `Mudar ${name}`,
     remove: 'Remover',
     removeTitle: (name: string) => `Remover ${name}?`,
+    lastAdmin: 'Este é o único administrador local. Torne outra pessoa administradora antes.',
+    removeOwn: 'Esta é a sua própria conta. Você não entra mais, e sai em no máximo um minuto.',
     removeWill: 'A pessoa não entra mais, e sai em no máximo um minuto se estiver dentro.',
     keep: 'Manter',
     removed: (name: string) => `${name} não entra mais.`,

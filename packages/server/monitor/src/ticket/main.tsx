@@ -18,6 +18,7 @@ import { useEffect, useMemo, useRef, useState } from 'preact/hooks'
 import type { Ticket } from '../server/tickets.ts'
 import { ticketEn } from '../texts/ticket-en.ts'
 import { type TicketTexts, ticketPtBr } from '../texts/ticket-pt-br.ts'
+import { dialedNumber } from './dialed-number.ts'
 
 const lookMs = 4_000
 const server = new Server()
@@ -188,7 +189,7 @@ function Answer({ ticket, texts, format }: { ticket: Ticket; texts: TicketTexts;
         </section>
       )}
       {telephone !== '' && (
-        <a class="button large" href={`tel:${telephone.replaceAll(/[^+\d]/g, '')}`}>
+        <a class="button large" href={dialedNumber(telephone)}>
           <Icon name="phone" />
           {texts.support(helpDesk, telephone)}
         </a>

@@ -646,6 +646,7 @@ await t.test('a number in doubt is settled, and a counter moves forward', async 
   await row.getByRole('button', { name: /^Avançar/ }).click()
   await dialog.getByLabel(/Novo último número/).fill('000050000')
   await dialog.getByLabel('Motivo').fill('série aberta à mão')
+  await dialog.getByRole('checkbox').check()
   await dialog.getByRole('button', { name: 'Avançar' }).click()
   await row.getByText('1-000050000').waitFor()
   await go(page, 'numbers')

@@ -72,6 +72,8 @@ export interface TableColumns {
   /** The roles that a column can have. A sequence that does not count by branch has no use for a column of branches. */
   readonly roles: readonly Role[]
   readonly doubts: readonly ColumnDoubt[]
+  /** True if a column names the sequence of each row. */
+  readonly namesSequences: boolean
   /**
    * True if the table has only one column, or if all its columns have the titles that the manual gives for a query. A
    * person then need not review the columns.

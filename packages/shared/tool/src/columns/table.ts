@@ -78,6 +78,7 @@ export class Table {
       taken: Object.fromEntries(roles.map((role) => [role, titleOf(role)])),
       roles: ROLES.filter((role) => !this.#isUncounted(role)),
       doubts: this.#doubts(),
+      namesSequences: places.sequence !== undefined,
       isPlain: titles.length === 1 || this.#isQuery,
       summary: say(this.has('status') ? 'summary' : 'summaryWithoutStatus', { taken }),
     }

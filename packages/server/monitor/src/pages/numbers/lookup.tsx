@@ -63,6 +63,7 @@ function Found({ number, filters, onClose }: { number: string; filters: Filters;
               [numbering.by, [one.owner, one.client].filter(Boolean).join(', ')],
               [numbering.at, one.atMs && format.exact(one.atMs)],
               [numbering.document, one.document],
+              [numbering.protocol, one.protocol],
               [numbering.reason, one.reason && gapReasonText(one.reason, format.language)],
             ]}
           />

@@ -147,7 +147,7 @@ function GapItem({ row, onDialog }: Props<Extract<OpenRow, { gap: Gap }>>) {
 }
 
 function TwiceDialog({
-  gap: { id, name, namespace },
+  gap: { id, name, namespace, filing },
   title,
   onClose,
 }: {
@@ -157,7 +157,8 @@ function TwiceDialog({
 }) {
   const { texts, server } = useMonitor()
   const words = texts.numbers.open
-  const body = { op: 'sequence.file', namespace, owner: useOwner(), name, gaps: [id], state: 'used' }
+  const seen = { state: filing?.state ?? 'open', protocol: filing?.protocol ?? '' }
+  const body = { op: 'sequence.file', namespace, owner: useOwner(), name, gaps: [id], state: 'used', seen }
   const act = () => server.ask('/v1/monitor/command', { method: 'POST', body }).then(onClose)
   return (
     <Dialog

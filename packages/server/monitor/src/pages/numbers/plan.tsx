@@ -24,6 +24,9 @@ export function Plan({ plan, settling }: { plan: PlanView; settling: Settling })
   const optional = questions.filter(
     ({ id, isOptional }) => isOptional && id !== 'range' && !id.startsWith('last:'),
   )
+  // If the list lacks numbers that a database has stored, only a new list or the answer to this question lets the plan go on.
+  const waysOn = optional.filter(({ id }) => id.startsWith('gone:'))
+  const folded = optional.filter((question) => !waysOn.includes(question))
   const isOnlyUnanswered = mustAnswer && refusals.shown.every(({ code }) => code === 'unproven')
   const ask = (question: QuestionView) => (
     <Question
@@ -60,13 +63,14 @@ export function Plan({ plan, settling }: { plan: PlanView; settling: Settling })
         </p>
       ))}
       {needed.map(ask)}
+      {waysOn.map(ask)}
       {needed.length === 0 && lastNumbers.length > 0 && answered.latest === undefined && (
         <LastNumbers rows={lastNumbers} onAnswer={(last) => settling.answer({ ...answered, ...last })} />
       )}
-      {optional.length > 0 && (
+      {folded.length > 0 && (
         <details class="optional">
-          <summary>{words.moreQuestions(optional.length)}</summary>
-          <div class="stack tight gap-top">{optional.map(ask)}</div>
+          <summary>{words.moreQuestions(folded.length)}</summary>
+          <div class="stack tight gap-top">{folded.map(ask)}</div>
         </details>
       )}
       <LineList title={words.steps} lines={steps} tone="ok" />

@@ -15,7 +15,9 @@ export function withBalances(
   lost: readonly Lost[],
   plans: readonly SettlementPlan[],
 ): CounterRow[] {
-  const held = new Set(plans.flatMap(({ namespace, held }) => held.map((one) => counterKey(namespace, one))))
+  const held = new Map(
+    plans.flatMap(({ namespace, held }) => held.map((one) => [counterKey(namespace, one), one] as const)),
+  )
   const unused = gaps.filter(({ kind, filing }) => kind !== 'free' && filing?.state !== 'used')
   const isOpen = (gap: Gap) =>
     isOpenGap(gap) ||
@@ -40,7 +42,13 @@ export function withBalances(
   return counters.map((counter) => {
     const key = counterKey(counter.namespace, counter)
     const isHeld = counter.heldFrom !== undefined || held.has(key)
-    return { ...counter, isHeld, balance: isHeld ? undefined : balanceOf(counter, key) }
+    const stored = [held.get(key)?.tables, held.get(key)?.clients].filter(Boolean).sort().at(-1)
+    return {
+      ...counter,
+      isHeld,
+      ...(stored && { stored }),
+      balance: isHeld ? undefined : balanceOf(counter, key),
+    }
   })
 }
 

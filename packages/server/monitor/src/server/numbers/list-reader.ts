@@ -16,7 +16,7 @@ import {
 import type { Sentence } from '@tranca/tool/sentences'
 import type { Language } from '@tranca/web'
 import type { Asked, SettlementStart } from '../../api/settlement.ts'
-import { listProblem } from './list-texts.ts'
+import { listProblem, noSequence } from './list-texts.ts'
 import type { Upload } from './upload.ts'
 
 /**
@@ -69,6 +69,8 @@ export class ListReader {
       counters: () => knownCounters(this.#cluster),
       ask: async (question, offered) => (await this.#choose(question, offered))[0],
       review: async (table) => {
+        // Answers about the columns and states cannot make up for the sequence.
+        if (options.name === undefined && !table.namesSequences) throw noSequence()
         const key = JSON.stringify(table.titles)
         if (!showsColumns || !isInteractive || table.titles.length === 1 || reviewed.has(key))
           return undefined

@@ -13,6 +13,8 @@ import { PageProblem } from './problems.ts'
 const { say } = catalog(
   {
     field: 'The field "{label}"',
+    noSequence:
+      'the file does not say which sequence it is of: fill in the field "Sequence", and choose the file again',
     repeats:
       'Many rows repeat the number of the row above. If the table has one row for each item, choose the file again, and name the column of the item.',
     late: 'the first rows were read without the column "{title}": choose the file again, and name that column at once',
@@ -21,6 +23,8 @@ const { say } = catalog(
   },
   {
     field: 'O campo "{label}"',
+    noSequence:
+      'o arquivo não diz de qual sequência é: preencha o campo "Sequência" e escolha o arquivo de novo',
     repeats:
       'Muitas linhas repetem o número da linha de cima. Se a tabela tem uma linha por item, escolha o arquivo de novo e indique a coluna do item.',
     late: 'as primeiras linhas foram lidas sem a coluna "{title}": escolha o arquivo de novo e indique essa coluna logo no início',
@@ -28,6 +32,8 @@ const { say } = catalog(
       "linha {line}: um contador tem {role} '{first}' e '{second}': escolha o arquivo de novo e informe um desses valores no campo \"{label}\"",
   },
 )
+
+export const noSequence = (): SentenceError => new SentenceError(say('noSequence'))
 
 /**
  * Returns the text of a warning from the file reader, reworded to name the page's form field instead of a command-line

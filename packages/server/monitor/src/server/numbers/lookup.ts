@@ -32,19 +32,24 @@ export async function lookUp(
     }))
   const found = (await Promise.all(asked)).filter(({ state, isHeld }) => isHeld || state !== 'neverIssued')
   return {
-    found: found.map((one) => ({ ...one, state: stateOf(one, gaps) })),
+    found: found.map((one) => {
+      const gap = gapOf(one, gaps)
+      return { ...one, state: stateOf(one, gap), protocol: gap?.filing?.protocol }
+    }),
     more: candidates.slice(COUNTERS_MAX).filter(({ isLikely }) => isLikely).length,
   }
 }
 
-function stateOf(found: FoundNumber, gaps: readonly Gap[]): string {
-  const { namespace, value, state, isHeld, missingIn, beganAt } = found
+function stateOf({ state, isHeld, missingIn, beganAt }: FoundNumber, gap: Gap | undefined): string {
   if (isHeld && (state === 'neverIssued' || state === 'free')) return 'unknown'
   if (missingIn !== undefined) return 'lost'
   if (state !== 'gap') return beganAt === undefined ? state : 'before'
-  const key = counterKey(namespace, found)
-  const gap = gaps.find(
-    (one) => one.from <= value && value <= one.to && counterKey(one.namespace, one) === key,
-  )
   return gap === undefined ? state : stateInGap(gap)
+}
+
+function gapOf(found: FoundNumber, gaps: readonly Gap[]): Gap | undefined {
+  const { namespace, value, state } = found
+  if (state !== 'gap') return undefined
+  const key = counterKey(namespace, found)
+  return gaps.find((one) => one.from <= value && value <= one.to && counterKey(one.namespace, one) === key)
 }

@@ -85,7 +85,7 @@ export class Settlement {
     return {
       ...viewOf(plan, language),
       version: ++this.#version,
-      rows: documents?.rows,
+      rows: documents && documents.rows - (documents.emptyRows ?? 0),
       fileNotes: [...summaries, ...notes].map((note) => note.in(language, String)),
       warnings: warnings.map((warning) => warningText(warning, language)),
     }
