@@ -212,7 +212,10 @@ await t.test('what is stuck is taken away, with a reason that the history keeps'
   const without = await tranca(['lock', 'release', 'MATA410', '--force', ...scope], here)
   t.equal(without.code, 2)
   t.match(without.stderr, /--reason: missing/)
-  const taken = await tranca(['lock', 'release', 'MATA410', '--force', ...why, ...scope], here)
+  const force = (token: number) =>
+    tranca(['lock', 'release', 'MATA410', '--force', '--token', String(token), ...why, ...scope], here)
+  t.match(await force(holder!.token + 1), { code: 1, stderr: `token ${holder!.token})` })
+  const taken = await force(holder!.token)
   t.equal(taken.code, 0, taken.stderr)
   t.match(taken.stderr, /^Taken away: 'MATA410@01\/0101' \(holders: 1\)/)
   t.same(await holdersOf('MATA410@01/0101'), [])

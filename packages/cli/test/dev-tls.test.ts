@@ -1,9 +1,11 @@
 // Needs: cluster
 // `tranca dev --tls`, as a developer tries TLS: one flag, and the commands need nothing.
+
 import { readFileSync } from 'node:fs'
 import https from 'node:https'
 import { join } from 'node:path'
 import { connect, openAdmin, type RefusedError } from '@tranca/client'
+import { freePorts } from '@tranca/tool/free-ports'
 import t from 'tap'
 import { exitCodes } from '../src/exit-codes.ts'
 import { type DevSaid, type Started, startDev, tranca, trancaJson } from './kit.ts'
@@ -21,10 +23,15 @@ interface Said extends DevSaid {
 
 const state = t.testdir()
 const here = { state }
+const httpPort = String((await freePorts(1))[0])
 let dev: Started
 
 async function startWithTls(): Promise<Said> {
-  const started = await startDev<Said>(join(state, 'dev'), { members: 2, args: ['--tls'] }, here)
+  const started = await startDev<Said>(
+    join(state, 'dev'),
+    { members: 2, args: ['--tls', '--http-port', httpPort] },
+    here,
+  )
   dev = started.dev
   return started.said
 }
@@ -43,6 +50,17 @@ const pemOf = ({ ca, client }: Said['tls']) => ({
 
 const said = await startWithTls()
 const program = pemOf(said.tls)
+
+await t.test(
+  'the monitor has the port that was asked for, or the command says that it is taken',
+  async (t) => {
+    t.equal(new URL(said.http).port, httpPort)
+    t.match(await tranca(['dev', '--temporary', '--http-port', httpPort], here), {
+      code: exitCodes.usage,
+      stderr: `another program uses the port ${httpPort}`,
+    })
+  },
+)
 
 await t.test('tranca comes in by itself, as an administrator', async (t) => {
   const members = await trancaJson<unknown[]>(['member', 'list'], here)

@@ -198,7 +198,19 @@ await t.test('tables and explanations say who has what, and why there is no more
     '--cool-down',
     '10m',
   ]
-  t.match((await tranca(release, here)).stderr, /Grant \d+ and all grants that share its unit will end/)
+  t.match(
+    (await tranca(release, here)).stderr,
+    /a unit of Full that 'bia' has\. All grants .* will end: 1\./s,
+  )
+  const io = memoryIo({ TRANCA_ADDRESSES: here.addresses.join(), XDG_STATE_HOME: here.state }, Date.now)
+  await using joined = new AsyncDisposableStack()
+  const ask = async () => {
+    joined.use(await session.owner('u9').license('fiscal', { user: 'bia', group: '01' }))
+    return 'yes'
+  }
+  t.equal(await run(release, { ...io, ask }), exitCodes.refused)
+  t.match(io.err(), /another connection has joined the unit/)
+  await joined.disposeAsync()
   const released = await tranca([...release, '--yes'], here)
   t.equal(released.code, 0, released.stderr)
   t.match(released.stderr, /has ended\. Grants ended in total: 1/)
@@ -214,7 +226,7 @@ await t.test('use and refusals are reported, as tables and as files', async (t) 
   )
   t.match(
     rows.find(({ key }) => key === '4000'),
-    { checkouts: 2, denied: 1, peak: 2, denials: { exhausted: 1 } },
+    { checkouts: 3, denied: 1, peak: 2, denials: { exhausted: 1 } },
   )
   const csv = await tranca(['license', 'usage', '--by', 'user', '--export', 'csv'], here)
   t.match(csv.stdout, /^user,name,unitMs,checkouts,peak,peakConnections,denied,denials\r\n/)
@@ -227,12 +239,12 @@ await t.test('use and refusals are reported, as tables and as files', async (t) 
   const report = await trancaJson<{ products: { product: number }[] }>(['license', 'report'], here)
   t.match(
     report.products.find(({ product }) => product === 4_000),
-    { name: 'Full', total: 2, checkouts: 2, denied: 1 },
+    { name: 'Full', total: 2, checkouts: 3, denied: 1 },
   )
   const table = (await tranca(['license', 'report', '--lang', 'pt-BR'], here)).stdout
   t.match(table, /Chave 1 de 'Example': válida, até/)
   t.match(table, /Picos até agora: 2 unidades/)
-  t.match((await tranca(['license', 'report', '--export', 'csv'], here)).stdout, /4000,Full,2,0,2,2,/)
+  t.match((await tranca(['license', 'report', '--export', 'csv'], here)).stdout, /4000,Full,2,0,2,3,/)
 })
 
 await t.test('metrics, named users and rules are set from the command line', async (t) => {

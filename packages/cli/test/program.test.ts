@@ -163,7 +163,6 @@ await t.test('a wrong command line is refused with code 2 and says why on stderr
     [['lock', 'list', '--colour'], /unknown option/],
     [['lock', 'acquire', 'x', '--ttl', 'soon'], /'soon' is not a duration/],
     [['lock', 'run', 'x'], /no command after --/],
-    [['lock', 'release', 'x', '--force', '--token', '1'], /--token: not together with --force/],
     [['promote', 'n2', '--dry-run', '--at', '02:30'], /--at: not together with --dry-run/],
     [
       ['site', 'run', '--lease', '1h', '--config', '/does/not/exist'],
@@ -190,6 +189,7 @@ await t.test('a wrong command line is refused with code 2 and says why on stderr
     [['audit', '/does/not/exist'], /no such directory/],
     [['completion', 'tcsh'], /bash, zsh or fish/],
     [['dev', '--members', 'many'], /--members/],
+    [['lock', 'release', 'x', '--force', '--reason', 'r', '--token', '1,2'], /2 tokens for 1 names/],
     [['status', '--token', 'secret'], /--token/],
   ]
   for (const [args, said] of cases) {

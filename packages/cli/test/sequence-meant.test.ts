@@ -1,11 +1,13 @@
 // Needs: cluster
 // A command with a forgotten or mistyped option, beside the innocent command that looks the same.
+
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { connect } from '@tranca/client'
 import t from 'tap'
 import { exitCodes } from '../src/exit-codes.ts'
-import { tranca, until } from './kit.ts'
+import { run } from '../src/run.ts'
+import { memoryIo, tranca, until } from './kit.ts'
 import { SecureCluster } from './secure-kit.ts'
 
 t.setTimeout(800_000)
@@ -149,4 +151,21 @@ await t.test('the cure of a late seed moves the counter of its draw', async (t) 
   const draw = `sequence next late --seed 500 ${PLACE} -n odoo`
   await succeed(/tranca (sequence set .* --reason \w+)/.exec((await ask(draw)).stderr)![1]!)
   t.equal(await succeed(draw), '501\n')
+})
+
+await t.test('a person is shown the size of a jump, and a script is not asked', async (t) => {
+  await succeed('sequence set jumps 000000010 --width 9 --reason old -n odoo')
+  const set = async (value: string, answer: string) => {
+    const io = memoryIo({ TRANCA_ADDRESSES: cluster.addresses.join(), TRANCA_TIMEOUT: '60s' }, Date.now)
+    const asked: string[] = []
+    const ask = async (question: string) => {
+      asked.push(question.replace(/\s+/g, ' '))
+      return answer
+    }
+    const args = ['sequence', 'set', 'jumps', value, '--reason', 'new', '-n', 'odoo', ...cluster.adminOptions]
+    return { code: await run(args, { ...io, ask }), asked: asked.join() }
+  }
+  t.match(await set('900000011', 'no'), { code: exitCodes.usage, asked: 'would skip: 900000001.' })
+  t.match(await set('12', 'yes'), { code: exitCodes.ok, asked: 'would skip: 2.' })
+  t.match(await succeed('sequence set jumps 20 --reason new -n odoo'), 'after 000000020')
 })

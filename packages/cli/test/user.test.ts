@@ -33,6 +33,7 @@ await t.test('people are added with a password, listed, changed and removed', as
 
   for (const [args, says] of [
     [['add', 'marina.luz', '--role', 'admin', ...good], 'tranca user passwd marina.luz'],
+    [['add', 'Marina.Luz', '--role', 'admin', ...good], "the user 'marina.luz'"],
     [['add', 'ti', ...good], '--role: missing; expected monitor, keyUser, admin'],
     [['add', 'ti', '--role', 'root', ...good], "--role: 'root'"],
     [['add', 'ti', '--role', 'admin', '--password-file', `${directory}/short.txt`], '10'],

@@ -195,7 +195,7 @@ async function release(context: Context, options: { yes?: boolean }): Promise<vo
   await context.withAdmin(async (admin) => {
     const { installationId: id } = await admin.request({ op: 'activation.get' })
     if (id !== '') await confirm(context, texts.get('say.idReleaseAsk', { id }), options.yes)
-    const answer = await admin.request({ op: 'activation.release' }, deadline(context))
+    const answer = await admin.request({ op: 'activation.release', seen: id }, deadline(context))
     out.data(answer, () => out.say('say.idReleased', { id }))
   })
 }

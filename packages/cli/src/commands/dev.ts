@@ -2,13 +2,13 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { openAdmin } from '@tranca/client'
-import { type DevCluster, MEMBERS_MAX, startDevCluster } from '@tranca/dev-cluster'
+import { type DevCluster, isFree, MEMBERS_MAX, startDevCluster } from '@tranca/dev-cluster'
 import type { Command } from 'commander'
 import { type Kit, leaf } from '../command-kit.ts'
 import { writeDevConnection } from '../connection-file.ts'
 import { applyDevSettings, DEV_SETTINGS, type Products } from '../dev-settings.ts'
 import { DevVendor } from '../dev-vendor.ts'
-import { complaint } from '../errors.ts'
+import { complaint, usage } from '../errors.ts'
 import { startDevGateway } from '../gateway/dev-gateway.ts'
 import { wholeNumber } from '../numbers.ts'
 
@@ -21,6 +21,7 @@ interface DevOptions {
   readonly dir: string
   readonly fresh?: boolean
   readonly port?: string
+  readonly httpPort?: string
   readonly vendorKey?: string
   readonly borrowKey?: string
   readonly vendorService?: string
@@ -41,6 +42,7 @@ export function addDev(kit: Kit, program: Command): void {
         ['-d, --dir <folder>', 'option.dir', DEFAULT_DIRECTORY],
         ['--fresh', 'option.fresh'],
         ['--port <port>', 'option.port', '5555'],
+        ['--http-port <port>', 'option.httpPort'],
         ['--vendor-key <file>', 'option.vendorKey'],
         ['--borrow-key <file>', 'option.borrowKey'],
         ['--vendor-service <url>', 'option.vendorService'],
@@ -52,7 +54,7 @@ export function addDev(kit: Kit, program: Command): void {
       examples: [
         'tranca dev',
         'tranca dev --members 5 --dir /var/tmp/five',
-        'tranca dev --fresh --port 7000',
+        'tranca dev --fresh --port 7000 --http-port 8090',
         'tranca dev --tls',
         'tranca dev --hardlock soft',
       ],
@@ -62,6 +64,9 @@ export function addDev(kit: Kit, program: Command): void {
       const { io, out } = context
       const { temporary } = options
       if (temporary && options.dir !== undefined) throw complaint('temporaryHasDir')
+      const httpPort = wholeNumber('--http-port', options.httpPort, 1, 65_535)
+      if (httpPort !== undefined && !(await isFree(httpPort)))
+        throw usage(context.texts.get('say.httpPortTaken', { port: String(httpPort) }))
       const stop = new AbortController()
       const signals = io.onSignal(['SIGINT', 'SIGTERM', 'SIGHUP'], () => stop.abort())
       let onLine: ((line: string) => void) | undefined
@@ -113,7 +118,7 @@ export function addDev(kit: Kit, program: Command): void {
         const connection = temporary
           ? undefined
           : writeDevConnection(io.env, { addresses, directory, tls: own })
-        const gateway = await startDevGateway(members[0]!.config, temporary)
+        const gateway = await startDevGateway(members[0]!.config, httpPort ?? (temporary ? 0 : undefined))
         try {
           await cluster.whenReady({ signal: stop.signal })
           const leader = await cluster.leader({ signal: stop.signal })

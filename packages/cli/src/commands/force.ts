@@ -1,11 +1,12 @@
 import type { Command } from 'commander'
 import { group, type Kit, leaf } from '../command-kit.ts'
 import type { Context } from '../context.ts'
-import { complaint } from '../errors.ts'
+import { complaint, usage } from '../errors.ts'
 import { wholeNumber } from '../numbers.ts'
 
 export interface ForceOptions {
   readonly session?: string
+  readonly token?: string
   readonly reason?: string
 }
 
@@ -19,11 +20,15 @@ export async function takeAway(
   const { out, timeoutMs: deadlineMs } = context
   const reason = needWhy(options.reason)
   const from = wholeNumber('--session', options.session, 1, Number.MAX_SAFE_INTEGER)
+  const given = options.token?.split(',') ?? []
+  const tokens = given.map((text) => wholeNumber('--token', text, 1, Number.MAX_SAFE_INTEGER))
+  if (tokens.length > 1 && tokens.length !== names.length)
+    throw usage(context.texts.get('say.tokenForEach', { tokens: tokens.length, names: names.length }))
   const taken = await context.withSession(async (session) => {
     const done: { name: string; ended: number }[] = []
-    for (const name of names) {
-      const only = from === undefined ? {} : { session: from }
-      const request = { op: 'holding.forceRelease', kind, name, reason, ...only } as const
+    for (const [at, name] of names.entries()) {
+      const token = tokens[at] ?? tokens[0]
+      const request = { op: 'holding.forceRelease', kind, name, reason, session: from, token } as const
       done.push({ name, ended: (await session.request(request, { deadlineMs })).ended })
     }
     return done
@@ -49,6 +54,7 @@ export function addTakeAway(kit: Kit, parent: Command, kind: 'code' | 'semaphore
       options: [
         ['--reason <text>', 'option.reason'],
         ['--session <number>', 'option.fromSession'],
+        ...(kind === 'semaphore' ? ([['--token <number>', 'option.fromToken']] as const) : []),
       ],
       shared: 'namespace',
       examples:

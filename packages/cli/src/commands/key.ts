@@ -185,8 +185,8 @@ async function install(
   const file = readGiven('<file>', path)
   const { body, keyId } = bodyOfAnswer(file) ?? readKey(path, undefined)
   await context.withAdmin(async (admin) => {
-    const preview = await admin.request({ op: 'key.install', file, dryRun: true })
     const before = await admin.request({ op: 'key.show' })
+    const preview = await admin.request({ op: 'key.install', file, dryRun: true })
     const news = {
       preview,
       before: before.body === '' ? undefined : (JSON.parse(before.body) as KeyBody),
@@ -205,7 +205,12 @@ async function install(
     if (options.dryRun) return out.data(preview, () => out.say('say.dryRun'))
     const { serial } = preview
     await confirm(context, texts.get('say.installAsk', { serial }), options.yes)
-    const result = await admin.request({ op: 'key.install', file, force: options.force ?? false })
+    const result = await admin.request({
+      op: 'key.install',
+      file,
+      force: options.force ?? false,
+      seen: options.yes ? undefined : before.serial,
+    })
     out.data({ ...result, ...previewField(effects) }, () => {
       if (result.startsOn !== undefined) out.say('say.keyInstalledWaiting', { serial, day: result.startsOn })
       else out.say('say.keyInstalled', { serial: result.serial, state: out.word(result.validity) })

@@ -1,5 +1,6 @@
 import type { RequestOf } from '@tranca/client'
 import { limits as wireLimits } from '@tranca/protocol'
+import { printable } from '@tranca/tool'
 import type { Command } from 'commander'
 import { type Kit, leaf } from '../command-kit.ts'
 import { confirm } from '../confirm.ts'
@@ -206,18 +207,40 @@ interface ReleaseOptions {
 }
 
 async function release(context: Context, options: ReleaseOptions, grantText: string): Promise<void> {
-  const { out, texts } = context
+  const { out } = context
   const grant = wholeNumber('<grant>', grantText, 1, GRANT_MAX)!
   const { reason } = options
   if (reason === undefined || reason === '') throw complaint('noReleaseReason')
   const coolDownMs = parseDuration(options.coolDown ?? '0s')
-  await confirm(context, texts.get('say.releaseAsk', { grant }), options.yes)
+  const seen = options.yes ? undefined : await confirmRelease(context, grant)
   const deadlineMs = context.timeoutMs
   const result = await context.withSession((session) =>
-    session.request({ op: 'license.forceRelease', grant, coolDownMs, reason }, { deadlineMs }),
+    session.request({ op: 'license.forceRelease', grant, coolDownMs, reason, seen }, { deadlineMs }),
   )
   out.data({ grant, ...result }, () => {
     out.say('say.grantReleased', { grant, ended: result.ended })
     if (result.staysInUse) out.say('say.unitStaysInUse')
   })
+}
+
+/** Says whose unit a grant has and how many grants share it, asks, and returns what was shown. */
+async function confirmRelease(context: Context, grant: number) {
+  const { grants } = await context.ask({ op: 'license.grants', after: grant - 1, limit: 1 })
+  const own = grants.find((one) => one.grant === grant)
+  if (own === undefined)
+    throw new CliError('unknownGrant', `there is no grant ${grant}`, { grant, name: grant })
+  const { product, installation, unit, name, user, owner } = own
+  const { rows } = await context.withAdmin((admin) =>
+    collectFor(context)(admin, { op: 'license.grants', product }, 'grants'),
+  )
+  const others = rows.filter(
+    (one) => one.grant !== grant && unit > 0 && one.unit === unit && one.installation === installation,
+  )
+  const seen = {
+    grants: others.length + 1,
+    latest: others.reduce((most, one) => Math.max(most, one.grant), grant),
+  }
+  const shown = { grant, user: printable(user || owner), product: printable(name), count: seen.grants }
+  await confirm(context, context.texts.get('say.releaseAsk', shown), false)
+  return seen
 }

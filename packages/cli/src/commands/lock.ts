@@ -5,7 +5,6 @@ import type { Context } from '../context.ts'
 import { DetachableSession } from '../detached.ts'
 import { formatDuration, formatMoment, parseDuration } from '../durations.ts'
 import { CliError, complaint, usage } from '../errors.ts'
-import { refuseGiven } from '../given-options.ts'
 import { printList } from '../lists.ts'
 import { refuseUnnamedNamespace } from '../numbering/other-namespaces.ts'
 import { wholeNumber } from '../numbers.ts'
@@ -141,7 +140,7 @@ export function addLock(kit: Kit, program: Command): void {
       help: 'help.lock.release',
       args: [['<names...>', 'argument.names']],
       options: [
-        ['--token <number>', 'option.token'],
+        ['--token <number>', 'option.releaseToken'],
         ['--force', 'option.forceRelease'],
         ['--reason <text>', 'option.reason'],
         ['--session <number>', 'option.fromSession'],
@@ -151,7 +150,7 @@ export function addLock(kit: Kit, program: Command): void {
         'tranca lock release month-end',
         'tranca lock release stock.01 stock.02',
         'tranca lock release report --token 42',
-        "tranca lock release month-end --force --reason 'the report hangs'",
+        "tranca lock release month-end --force --token 42 --reason 'the report hangs'",
       ],
       exits: ['ok', 'refused', 'usage', 'unreachable'],
     },
@@ -240,10 +239,7 @@ async function acquire(context: Context, options: AcquireOptions, names: readonl
 type ReleaseOptions = TokenOption & ForceOptions & { readonly force?: boolean }
 
 async function release(context: Context, options: ReleaseOptions, names: readonly string[]): Promise<void> {
-  if (options.force === true) {
-    refuseGiven(options, ['token'], 'notWith', '--force')
-    return takeAway(context, 'lock', options, names)
-  }
+  if (options.force === true) return takeAway(context, 'lock', options, names)
   if (options.reason !== undefined || options.session !== undefined)
     throw complaint('onlyWith', { flag: '--reason, --session', other: '--force' })
   const { io, out, timeoutMs, sessionFile } = context

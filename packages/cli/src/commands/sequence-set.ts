@@ -1,4 +1,6 @@
 import type { Session } from '@tranca/client'
+import { isValue } from '@tranca/protocol'
+import { countBetween } from '@tranca/protocol/internal'
 import { whenIdle } from '@tranca/settlement'
 import { printable } from '@tranca/tool'
 import { confirm } from '../confirm.ts'
@@ -126,14 +128,54 @@ async function setOne(
   warnOfDefinition(context, options)
   const scope = await counterMeant(context, options, name, 'creates')
   const value = await valueMeant(context, options, name, text)
+  const counter = counterText(context, name, scope)
+  const seen = await confirmJump(context, options, { name, value, counter })
   const result = await context.withSession((session) =>
     session.request(
-      { op: 'sequence.set', owner, name, scope: scopeOf(options), value, reason, ...(spec && { spec }) },
+      {
+        op: 'sequence.set',
+        owner,
+        name,
+        scope: scopeOf(options),
+        value,
+        reason,
+        seen,
+        ...(spec && { spec }),
+      },
       { deadlineMs: timeoutMs },
     ),
   )
-  const counter = counterText(context, name, scope)
   out.data({ name, scope, value: result.value }, () => out.say('say.set', { counter, value: result.value }))
+}
+
+/** At a terminal, says how many numbers the counter would skip, asks, and returns what was shown. Scripts are not asked. */
+async function confirmJump(
+  context: Context,
+  options: SetOptions,
+  { name, value, counter }: Numbered & { readonly counter: string },
+) {
+  if (context.io.ask === undefined || options.yes) return undefined
+  const asked = { op: 'sequence.get', namespace: context.namespace, name, scope: scopeOf(options) } as const
+  const found = await context.ask(asked).catch((error: unknown) => {
+    if ((error as { code?: string }).code !== 'unknownSequence') throw error
+  })
+  if (found?.last === undefined) return undefined
+  const {
+    last,
+    heldFrom,
+    spec: { digits, width },
+  } = found
+  const count = isValue(value, digits, width) ? countBetween(last, value, digits) - 1n : 0n
+  if (count <= 0n) return undefined
+  const isHeld = heldFrom !== undefined
+  const question = context.texts.get(isHeld ? 'say.jumpHeldAsk' : 'say.jumpAsk', {
+    counter,
+    last,
+    value,
+    count: String(count),
+  })
+  await confirm(context, question, false)
+  return { last, isHeld }
 }
 
 /** In the order of the file. It stops at the first refusal and names the line. */

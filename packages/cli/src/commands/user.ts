@@ -62,7 +62,9 @@ export function addUser(kit: Kit, program: Command): void {
       if (name.startsWith(prefix)) throw usage(context.texts.get('say.userOfDirectory', { name, prefix }))
       const password = await newHash(context, options.passwordFile)
       await mustBeNew()
-      await context.withSession((session) => session.request({ op: 'user.set', name, role, password }))
+      await context.withSession((session) =>
+        session.request({ op: 'user.set', name, role, password, seen: 'none' }),
+      )
       const { auth, tls } = context.network
       if (auth !== undefined && tls === undefined) context.out.warn('say.userNeedsTls', { name, role })
       else context.out.say('say.userAdded', { name, role })
@@ -93,7 +95,9 @@ export function addUser(kit: Kit, program: Command): void {
       await knownRole()
       const password = await newHash(context, options.passwordFile)
       const role = await knownRole()
-      await context.withSession((session) => session.request({ op: 'user.set', name, role, password }))
+      await context.withSession((session) =>
+        session.request({ op: 'user.set', name, role, password, seen: role }),
+      )
       context.out.say('say.passwordSet', { name })
     },
   )

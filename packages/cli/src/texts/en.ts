@@ -95,6 +95,7 @@ export const en = {
   'option.dir': 'folder for configurations, data and logs; FOLDER.pid beside it is overwritten',
   'option.fresh': 'first remove the cluster that is in this folder',
   'option.port': 'first client port (for members +100, for health +200)',
+  'option.httpPort': 'port of the monitor and the HTTP API; without it 8080, or any free one',
   'option.watch': 'repeat at each interval',
   'option.drainFor': 'end the drain automatically after this time, such as 2h',
   'option.interval': 'time between updates',
@@ -131,6 +132,9 @@ export const en = {
   'option.reset': 'restart the counter in each period: never, year, month or day',
   'option.seed': 'largest number already in use: a new counter starts after it',
   'option.fromSession': 'only from this session',
+  'option.fromToken': 'only from the holder of this fencing token',
+  'option.releaseToken':
+    'fencing token of the hold; with --force, nobody else loses the lock (for several names: 41,42)',
   'option.forceRelease': 'take it away from its holder; needs --reason',
   'option.jumpMax': 'how many numbers a client may skip at once',
   'option.rangeFrom': 'first day on which the numbers may be used, such as 2026-01-19',
@@ -651,12 +655,6 @@ export const en = {
   'word.range.atSite': 'at its site',
   'word.range.offered': 'waits for its site',
   'word.withheld': 'withheld',
-  'word.filing.exported': 'exported',
-  'word.filing.filed': 'filed',
-  'word.filing.accepted': 'accepted',
-  'word.filing.rejected': 'rejected',
-  'word.filing.reopened': 'reopened',
-  'word.filing.used': 'in use',
   'word.import.new': 'new',
   'word.import.forward': 'moves forward',
   'word.import.same': 'the same',
@@ -800,6 +798,7 @@ export const en = {
   'say.acquired':
     'Acquired: {names}. Token {token}, session {session}, yours until {until}. Release it with: tranca lock release {names:arg}{namespace:options}',
   'say.downgraded': 'Shared from now on: {names}. It is still yours until {until}.',
+  'say.tokenForEach': '--token: {tokens} tokens for {names} names. Give one for all, or one for each name.',
   'say.taken': "Taken away: '{name}' (holders: {ended}).",
   'say.undone': '{counter} is back at {last}. The history of the cluster keeps the jump.',
   'say.undoneNew': '{counter} begins again, as if it had never been used.',
@@ -836,6 +835,11 @@ export const en = {
   'say.confirmed': 'Confirmed: {text} of {counter}.',
   'say.rolledBack': 'Rolled back: {text} of {counter}.',
   'say.reissued': 'This number was returned earlier and is now issued again.',
+  'say.jumpAsk':
+    '{counter} is at {last}. Numbers that {value} would skip: {count}. Only until the next number is issued can that be undone. Continue?',
+  'say.jumpHeldAsk':
+    '{counter} is held at {last}. Numbers that {value} would skip: {count}. That cannot be undone. Continue?',
+  'say.httpPortTaken': '--http-port: another program uses the port {port}. Choose another one.',
   'say.set': 'The next number of {counter} comes after {value}.',
   'say.declared': 'Recorded as a gap of {counter}: {from} to {to} ({count}).',
   'say.promoted': '{node} is the leader now.',
@@ -1017,7 +1021,8 @@ export const en = {
     '{count} {count:rule|rules} will replace all current rules. Grants that end at once: {ended}. Continue?',
   'say.rulesSet':
     '{count} {count:rule|rules} in force, version {version}; {ended} {ended:grant|grants} ended.',
-  'say.releaseAsk': 'Grant {grant} and all grants that share its unit will end. Continue?',
+  'say.releaseAsk':
+    "Grant {grant} is a unit of {product} that '{user}' has. All grants that share the unit will end: {count}. Continue?",
   'say.grantReleased': 'Grant {grant} has ended. Grants ended in total: {ended}.',
   'say.unitStaysInUse': 'The unit is not free: a user of the same name has it in another namespace.',
   'say.borrowed': "{borrow}: '{user}' has a unit of product {product} until {until}.",

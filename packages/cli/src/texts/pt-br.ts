@@ -96,6 +96,7 @@ export const ptBr: Readonly<Record<TextKey, string>> = {
   'option.dir': 'pasta para configurações, dados e logs; PASTA.pid, ao lado dela, é sobrescrito',
   'option.fresh': 'antes, remove o cluster que está nesta pasta',
   'option.port': 'primeira porta de clientes (para os membros +100, para a saúde +200)',
+  'option.httpPort': 'porta do monitor e da API HTTP; sem ela, 8080 ou qualquer uma livre',
   'option.watch': 'repete a cada intervalo',
   'option.drainFor': 'encerra o dreno automaticamente depois deste tempo, como 2h',
   'option.interval': 'tempo entre atualizações',
@@ -132,6 +133,9 @@ export const ptBr: Readonly<Record<TextKey, string>> = {
   'option.reset': 'reinicia o contador a cada período: never (nunca), year (ano), month (mês) ou day (dia)',
   'option.seed': 'maior número já em uso: um contador novo começa depois dele',
   'option.fromSession': 'só desta sessão',
+  'option.fromToken': 'só de quem tem este token de proteção',
+  'option.releaseToken':
+    'token de proteção da trava; com --force, ninguém mais a perde (para vários nomes: 41,42)',
   'option.forceRelease': 'retoma de quem estiver com ela; precisa de --reason',
   'option.jumpMax': 'quantos números um cliente pode pular de uma vez',
   'option.rangeFrom': 'primeiro dia em que os números podem ser usados, como 2026-01-19',
@@ -665,12 +669,6 @@ export const ptBr: Readonly<Record<TextKey, string>> = {
   'word.range.atSite': 'na filial',
   'word.range.offered': 'espera a filial',
   'word.withheld': 'bloqueada',
-  'word.filing.exported': 'exportada',
-  'word.filing.filed': 'transmitida',
-  'word.filing.accepted': 'aceita',
-  'word.filing.rejected': 'rejeitada',
-  'word.filing.reopened': 'reaberta',
-  'word.filing.used': 'em uso',
   'word.import.new': 'nova',
   'word.import.forward': 'avança',
   'word.import.same': 'igual',
@@ -813,6 +811,8 @@ export const ptBr: Readonly<Record<TextKey, string>> = {
   'say.acquired':
     'Trava obtida: {names}. Token {token}, sessão {session}, sua até {until}. Libere com: tranca lock release {names:arg}{namespace:options}',
   'say.downgraded': 'Trava agora compartilhada: {names}. Ela continua sua até {until}.',
+  'say.tokenForEach':
+    '--token: {tokens} tokens para {names} nomes. Informe um para todos, ou um para cada nome.',
   'say.taken': "Retomado: '{name}' (donos: {ended}).",
   'say.undone': '{counter} voltou para {last}. O histórico do cluster guarda o salto.',
   'say.undoneNew': '{counter} recomeça, como se nunca tivesse sido usada.',
@@ -850,6 +850,11 @@ export const ptBr: Readonly<Record<TextKey, string>> = {
   'say.confirmed': 'Confirmado: {text} de {counter}.',
   'say.rolledBack': 'Devolvido: {text} de {counter}.',
   'say.reissued': 'Este número tinha sido devolvido e agora foi emitido de novo.',
+  'say.jumpAsk':
+    '{counter} está em {last}. Números que {value} pularia: {count}. Isso só pode ser desfeito até a emissão do próximo número. Continuar?',
+  'say.jumpHeldAsk':
+    '{counter} está retido em {last}. Números que {value} pularia: {count}. Isso não pode ser desfeito. Continuar?',
+  'say.httpPortTaken': '--http-port: outro programa usa a porta {port}. Escolha outra.',
   'say.set': 'O próximo número de {counter} vem depois de {value}.',
   'say.declared': 'Registrado como lacuna de {counter}: {from} a {to} ({count}).',
   'say.promoted': '{node} agora é o líder.',
@@ -1034,7 +1039,8 @@ export const ptBr: Readonly<Record<TextKey, string>> = {
     '{count} {count:regra vai|regras vão} substituir todas as atuais. Concessões que terminam na hora: {ended}. Continuar?',
   'say.rulesSet':
     '{count} {count:regra|regras} em vigor, versão {version}; {ended} {ended:concessão encerrada|concessões encerradas}.',
-  'say.releaseAsk': 'A concessão {grant} e todas as que compartilham a unidade vão terminar. Continuar?',
+  'say.releaseAsk':
+    "A concessão {grant} é uma unidade de {product} que está com '{user}'. Todas as concessões que compartilham a unidade vão terminar: {count}. Continuar?",
   'say.grantReleased': 'A concessão {grant} foi encerrada. Total de concessões encerradas: {ended}.',
   'say.unitStaysInUse': 'A unidade não ficou livre: um usuário de mesmo nome a usa em outro namespace.',
   'say.borrowed': "{borrow}: '{user}' está com uma unidade do produto {product} até {until}.",

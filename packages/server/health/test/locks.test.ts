@@ -10,7 +10,7 @@ const style = {
   duration: (ms: number) => `${ms / 60_000}m`,
   number: String,
 } as unknown as Style
-const holder = { session: 17, client: 'batch', owner: 'cron' }
+const holder = { session: 17, client: 'batch', owner: 'cron', token: 44 }
 const lock = { namespace: 'shop', name: 'month end', holder, heldMs: 1_200_000, queued: 0, waiters: [] }
 const ana = { client: 'erp1', owner: 'ana' }
 
@@ -26,7 +26,7 @@ t.test('a stuck lock names its holder, its waiters and the cure', async (t) => {
     { ...lock, waitedMs: 600_000, missed },
     { ...lock, missed },
   ]
-  const cure = `If the holder hangs, stop it, or take the lock away: tranca lock release 'month end' --force --session 17 -n shop --reason 'stuck lock'`
+  const cure = `If the holder hangs, stop it, or take the lock away: tranca lock release 'month end' --force --token 44 -n shop --reason 'stuck lock'`
   const held = 'cron (batch) has held it for 20m'
   t.strictSame(linesOf({ 1: { stuckLocks: { count: 4, locks } } }), [
     `warn The lock month end in shop has kept requests waiting for 10m. ${held}. Waiting: ana (erp1), +2. ${cure}`,
@@ -40,13 +40,13 @@ t.test('a stuck lock names its holder, its waiters and the cure', async (t) => {
 t.test('a holder of several stuck locks has one finding, whose command frees them all', async (t) => {
   const first = { ...lock, waitedMs: 600_000, queued: 1, waiters: [ana] }
   const locks = [
-    { ...first, more: { count: 2, names: ['stock', 'price list'] } },
+    { ...first, more: { count: 2, names: ['stock', 'price list'], tokens: [45, 47] } },
     { ...first, more: { count: 900 } },
   ]
   const start = (count: number) =>
     `warn cron (batch) keeps others out of the lock month end in shop, and out of ${count} more. It has held that lock for 20m. Kept out: ana (erp1). If the holder hangs, stop it, or`
   t.strictSame(linesOf({ 1: { stuckLocks: { count: 904, locks } } }), [
-    `${start(2)} take these locks away: tranca lock release 'month end' stock 'price list' --force --session 17 -n shop --reason 'stuck lock'`,
+    `${start(2)} take these locks away: tranca lock release 'month end' stock 'price list' --force --token 44,45,47 -n shop --reason 'stuck lock'`,
     `${start(900)} end its session, whose other owners then lose what they hold too: tranca session end 17 --reason 'stuck lock'`,
   ])
 })

@@ -17,13 +17,14 @@ export function stuckLocksIn(facts: Facts): Examination['stuckLocks'] {
 export function checkStuckLocks(facts: Facts): Finding[] {
   const { count = 0, locks = [] } = stuckLocksIn(facts) ?? {}
   const named = locks.map(({ namespace, name, holder, heldMs, waitedMs, queued, waiters, missed, more }) => {
-    const { session } = holder
+    const { session, token } = holder
     const values = {
       name: `${namespace}/${name}`,
       namespace,
       lock: name,
       holder: ownerLabel(holder),
       session,
+      token,
       heldMs,
     }
     const senders = (missed?.last ?? []).map(ownerLabel).join(', ')
@@ -33,7 +34,10 @@ export function checkStuckLocks(facts: Facts): Finding[] {
       // Advise ending the holder's session only if its stuck locks are too many to name. That is the last resort,
       // because the other owners in the session lose their locks too.
       if (more.names === undefined) return warn('manyLocksStuck', several)
-      return warn('locksStuck', { ...several, locks: [name, ...more.names] })
+      // A leader of the last release sends no tokens, and the command then names only the first lock.
+      const { tokens = [] } = more
+      const all = [name, ...more.names.slice(0, tokens.length)]
+      return warn('locksStuck', { ...several, locks: all, tokens: [token, ...tokens].join() })
     }
     if (waitedMs === undefined)
       return warn('lockRefuses', { ...values, count: missed?.count, ageMs: missed?.ageMs, senders })

@@ -271,11 +271,11 @@ export const en = {
   moreGateUnits:
     'Users that an older gate invented have {count:number} more named {count:unit|units}. To see them, run: tranca license named',
   lockStuck:
-    "The lock {lock} in {namespace} has kept requests waiting for {waitedMs:duration}. {holder} has held it for {heldMs:duration}. Waiting: {waiters}. If the holder hangs, stop it, or take the lock away: tranca lock release {lock:arg} --force --session {session:arg}{namespace:options} --reason 'stuck lock'",
+    "The lock {lock} in {namespace} has kept requests waiting for {waitedMs:duration}. {holder} has held it for {heldMs:duration}. Waiting: {waiters}. If the holder hangs, stop it, or take the lock away: tranca lock release {lock:arg} --force --token {token:arg}{namespace:options} --reason 'stuck lock'",
   lockRefuses:
-    "The lock {lock} in {namespace} has turned away {count:number} {count:request|requests}, the last one {ageMs:duration} ago. {holder} has held it for {heldMs:duration}. Turned away: {senders}. If the holder hangs, stop it, or take the lock away: tranca lock release {lock:arg} --force --session {session:arg}{namespace:options} --reason 'stuck lock'",
+    "The lock {lock} in {namespace} has turned away {count:number} {count:request|requests}, the last one {ageMs:duration} ago. {holder} has held it for {heldMs:duration}. Turned away: {senders}. If the holder hangs, stop it, or take the lock away: tranca lock release {lock:arg} --force --token {token:arg}{namespace:options} --reason 'stuck lock'",
   locksStuck:
-    "{holder} keeps others out of the lock {lock} in {namespace}, and out of {count:number} more. It has held that lock for {heldMs:duration}. Kept out: {waiters}. If the holder hangs, stop it, or take these locks away: tranca lock release {locks:arg} --force --session {session:arg}{namespace:options} --reason 'stuck lock'",
+    "{holder} keeps others out of the lock {lock} in {namespace}, and out of {count:number} more. It has held that lock for {heldMs:duration}. Kept out: {waiters}. If the holder hangs, stop it, or take these locks away: tranca lock release {locks:arg} --force --token {tokens:arg}{namespace:options} --reason 'stuck lock'",
   manyLocksStuck:
     "{holder} keeps others out of the lock {lock} in {namespace}, and out of {count:number} more. It has held that lock for {heldMs:duration}. Kept out: {waiters}. If the holder hangs, stop it, or end its session, whose other owners then lose what they hold too: tranca session end {session:arg} --reason 'stuck lock'",
   moreLocksStuck:

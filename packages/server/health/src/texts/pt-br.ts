@@ -270,11 +270,11 @@ export const ptBr: Readonly<Record<keyof typeof en, string>> = {
   moreGateUnits:
     'Usuários que um gate antigo inventou têm mais {count:number} {count:unidade nomeada|unidades nomeadas}. Para ver quais, execute: tranca license named',
   lockStuck:
-    "A trava {lock} em {namespace} deixa pedidos esperando há {waitedMs:duration}. Ela está com {holder} há {heldMs:duration}. Esperando: {waiters}. Se o dono da trava parou de responder, encerre-o ou libere-a à força: tranca lock release {lock:arg} --force --session {session:arg}{namespace:options} --reason 'trava presa'",
+    "A trava {lock} em {namespace} deixa pedidos esperando há {waitedMs:duration}. Ela está com {holder} há {heldMs:duration}. Esperando: {waiters}. Se o dono da trava parou de responder, encerre-o ou libere-a à força: tranca lock release {lock:arg} --force --token {token:arg}{namespace:options} --reason 'trava presa'",
   lockRefuses:
-    "A trava {lock} em {namespace} recusou {count:number} {count:pedido|pedidos}, o último há {ageMs:duration}. Ela está com {holder} há {heldMs:duration}. Recusados: {senders}. Se o dono da trava parou de responder, encerre-o ou libere-a à força: tranca lock release {lock:arg} --force --session {session:arg}{namespace:options} --reason 'trava presa'",
+    "A trava {lock} em {namespace} recusou {count:number} {count:pedido|pedidos}, o último há {ageMs:duration}. Ela está com {holder} há {heldMs:duration}. Recusados: {senders}. Se o dono da trava parou de responder, encerre-o ou libere-a à força: tranca lock release {lock:arg} --force --token {token:arg}{namespace:options} --reason 'trava presa'",
   locksStuck:
-    "{holder} impede os outros de obter a trava {lock} em {namespace} e mais {count:number}. Está com essa trava há {heldMs:duration}. Impedidos: {waiters}. Se o dono das travas parou de responder, encerre-o ou libere-as à força: tranca lock release {locks:arg} --force --session {session:arg}{namespace:options} --reason 'trava presa'",
+    "{holder} impede os outros de obter a trava {lock} em {namespace} e mais {count:number}. Está com essa trava há {heldMs:duration}. Impedidos: {waiters}. Se o dono das travas parou de responder, encerre-o ou libere-as à força: tranca lock release {locks:arg} --force --token {tokens:arg}{namespace:options} --reason 'trava presa'",
   manyLocksStuck:
     "{holder} impede os outros de obter a trava {lock} em {namespace} e mais {count:number}. Está com essa trava há {heldMs:duration}. Impedidos: {waiters}. Se o dono das travas parou de responder, encerre-o ou encerre a sessão dele, cujos outros donos também perdem o que têm: tranca session end {session:arg} --reason 'trava presa'",
   moreLocksStuck:
