@@ -654,6 +654,7 @@ await t.test('a number in doubt is settled, and a counter moves forward', async 
   await dialog.getByLabel('CNPJ').fill('12.345.678/0001-00')
   await dialog.getByLabel('UF').fill('SP')
   await dialog.getByLabel('Série').fill('1')
+  await dialog.getByLabel('Modelo').selectOption('55')
   await dialog.getByRole('button', { name: 'Baixar' }).click()
   await dialog.getByText('não é um CNPJ').waitFor()
   await checkAccess(t, page, 'the dialog of a declaration')
