@@ -39,3 +39,10 @@ export const SEAT_ENDS_LEVEL = 10
 
 /** From this feature level on, a key that has only development units also serves the sessions that ask for production. */
 export const DEVELOPMENT_KEY_LEVEL = 10
+
+/**
+ * From this feature level on, the fields `seen` and `keepsAdmin` count, `notHeld` names the holders of other sessions, a
+ * new user of the web pages must differ from all others in more than case, and a held counter cannot be set below a
+ * number of a database.
+ */
+export const ADMIN_GUARDS_LEVEL = 10
