@@ -1705,6 +1705,7 @@ OPERATIONS = {
                         "peakConnections",
                         "validity",
                         "validUntil",
+                        "isDropped",
                     ),
                 ),
             ),
@@ -1924,7 +1925,7 @@ OPERATIONS = {
     "license.denials": Operation(
         100,
         "read",
-        Row("after", "limit", "blocked"),
+        Row("after", "limit", "blocked", "missing"),
         Row(
             (
                 "denials",
@@ -1981,6 +1982,7 @@ OPERATIONS = {
                         "isRequest",
                         "hostAddress",
                         "namespace",
+                        "isServed",
                     ),
                 ),
             ),
@@ -1997,6 +1999,17 @@ OPERATIONS = {
                         "waitedMs",
                         "refused",
                         ("example", Row("feature", "user", "group", "company", "host", "units", "module")),
+                    ),
+                ),
+            ),
+            (
+                "missing",
+                ListOf(
+                    Row(
+                        "product",
+                        "name",
+                        ("installation", OneOf("production", "homologation", "development")),
+                        "units",
                     ),
                 ),
             ),

@@ -14,6 +14,12 @@ export const NO_HASH_ESCROW_LEVEL = 10
 export const CALL_LOCKS_LEVEL = 10
 
 /**
+ * From this feature level on, a stored refusal notes that its user has got the license since, a refused assignment of a
+ * named user is not stored, and a refusal promises no free unit of a product that is over its limit.
+ */
+export const TRUE_REFUSALS_LEVEL = 10
+
+/**
  * From this feature level on, draws that look like a slip are refused (`sequence/slips.ts`), a prefix can name the company
  * and branch, a seed of zero means the start, and the fields `omitted`, `doubts` and `lacksOffset` count.
  */

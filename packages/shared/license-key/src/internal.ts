@@ -12,7 +12,7 @@ export {
   withSuccessions,
 } from './succession.ts'
 export { checkSuccessions, SUCCESSIONS_MAX, type Succession } from './succession-shape.ts'
-export { isCounted, totalUseOf } from './use.ts'
+export { hasRoomAfter, isCounted, isOverLimit, totalUseOf } from './use.ts'
 export { stateAt } from './validity.ts'
 export { newSuccessions, trustedKeysOf } from './vendor-trust.ts'
 

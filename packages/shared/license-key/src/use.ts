@@ -28,3 +28,30 @@ export function totalUseOf(products: readonly ProductInUse[]): { units: number; 
     connections: products.reduce((sum, { inUse, waived, query }) => sum + inUse + waived + query, 0),
   }
 }
+
+interface ProductLimit extends Partial<ProductInUse> {
+  readonly used: number
+  readonly total: number
+  readonly overdraft: number
+  readonly borrowed?: number
+  readonly isDropped?: boolean | undefined
+}
+
+/**
+ * Returns true if a product is used beyond what the license key allows, including its overdraft, or is still in use
+ * after the key has dropped it.
+ */
+export function isOverLimit(product: ProductLimit): boolean {
+  const { nature, used, total, overdraft, inUse = 0, waived = 0, borrowed = 0 } = product
+  // The named users of a dropped product stay assigned, which is no use while none of them is signed in.
+  if (product.isDropped) return inUse + waived + borrowed > 0
+  // An on-demand product without a limit is not distributed to this type of installation, which may still report its
+  // metric.
+  if (nature === 'enabling' || (nature === 'onDemand' && total === 0)) return false
+  return used > total + overdraft
+}
+
+/** Returns true if another user could get a unit of a product once `units` of those in use are returned. */
+export function hasRoomAfter({ used, total, overdraft }: ProductLimit, units: number): boolean {
+  return used - units < total + overdraft
+}

@@ -1,7 +1,9 @@
 import type { Session } from '../graph.ts'
+import { TRUE_REFUSALS_LEVEL } from '../levels.ts'
 import type { SessionCommand } from '../operation.ts'
+import { refuse } from '../result.ts'
 import { LicenseRequest } from './asked.ts'
-import { deny } from './explain.ts'
+import { deny, explain } from './explain.ts'
 import { judge } from './judge.ts'
 import { countsOf, type NamedPool, namedPool } from './named.ts'
 import type { Pool } from './pool.ts'
@@ -12,7 +14,7 @@ import { noteServed } from './unmet-demand.ts'
 // operation, the first check-out assigns a free unit, unless the requested feature is only for assigned users.
 
 export const licenseAssign: SessionCommand<'license.assign', NamedPool> = {
-  look({ licenses }, session, request) {
+  look({ licenses, core }, session, request) {
     const found = namedPool(licenses, session, request)
     if (!found.ok) return found
     const { pool } = found
@@ -21,7 +23,11 @@ export const licenseAssign: SessionCommand<'license.assign', NamedPool> = {
     if (pool.seats.has(user)) return found
     const asked = askedFor(session, pool, user)
     const isFree = licenses.validity.refusal() === undefined && judge(pool, asked) === 'free'
-    return isFree && !pool.queue.isBehind(pool, 0, undefined) ? found : deny(licenses, asked, [product])
+    if (isFree && !pool.queue.isBehind(pool, 0, undefined)) return found
+    if (core.level < TRUE_REFUSALS_LEVEL) return deny(licenses, asked, [product])
+    // The named user has not tried to work, so a refused assignment counts neither as a refusal nor as demand.
+    const { detail } = explain(licenses, asked, [product])
+    return refuse(detail.cause, detail)
   },
 
   take({ licenses, history }, session, request, { pool }) {

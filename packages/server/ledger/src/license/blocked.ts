@@ -15,7 +15,7 @@ type Group = { -readonly [field in keyof Blocked]: Blocked[field] }
  * The time for which a refused user is reported as blocked. A user who has not retried within this time is assumed to
  * have given up.
  */
-const RECENT_MS = 15 * 60_000
+export const RECENT_MS = 15 * 60_000
 /**
  * The limit on license requests that are evaluated again to report who is blocked. It applies to the waiting requests
  * of each queue, and separately to the recent refusals.
@@ -127,8 +127,8 @@ function closedByRule(tried: readonly LicenseTried[], isWaiting: boolean): Licen
 }
 
 /**
- * Returns the latest refusal since `fromMs` for each combination of user and requested module, feature or product. The
- * result has at most `REEVALUATED_MAX` refusals.
+ * Returns the latest refusal since `fromMs` for each combination of user and requested module, feature or product,
+ * unless the user has got that license since. The result has at most `REEVALUATED_MAX` refusals.
  */
 function lastAttempts({ denials }: Licenses, fromMs: number, mayUse: MayUse): Iterable<DenialView> {
   const attempts = new Map<string, DenialView>()
@@ -136,18 +136,24 @@ function lastAttempts({ denials }: Licenses, fromMs: number, mayUse: MayUse): It
     const { atMs, user, host, feature, product, module, installation } = denial
     if (atMs < fromMs || attempts.size === REEVALUATED_MAX) break
     const key = [user || host, module, feature || product, installation].join('\0')
-    if (!attempts.has(key)) attempts.set(key, denial)
+    if (!denial.isServed && !attempts.has(key)) attempts.set(key, denial)
   }
   return attempts.values()
 }
 
-function requestOfDenial(licenses: Licenses, denial: DenialView): LicenseRequest | undefined {
+/**
+ * Returns the check-out that a stored refusal was for, or undefined if the key no longer has its feature or module.
+ *
+ * @param catalog the catalog whose pools the request gets
+ */
+export function requestOfDenial(
+  licenses: Licenses,
+  denial: DenialView,
+  catalog = licenses.catalog,
+): LicenseRequest | undefined {
   const { session: id, installation, feature, product, group, callerGroup = group, priority = 0 } = denial
   const request = { ...denial, product: feature === '' ? product : 0, group: callerGroup, priority }
-  const asked = resolveRequest(
-    licenses,
-    { id, installation, namespace: denial.namespace ?? '' } as Session,
-    request,
-  )
+  const session = { id, installation, namespace: denial.namespace ?? '' } as Session
+  const asked = resolveRequest(licenses, session, request, false, catalog)
   return asked.ok ? asked : undefined
 }

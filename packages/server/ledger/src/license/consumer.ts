@@ -23,8 +23,8 @@ export function resolveRequest(
   session: Session,
   request: CheckoutFields,
   isTimed = session.isKeeper,
+  catalog = licenses.catalog,
 ): LicenseRequest | Refusal {
-  const { catalog } = licenses
   const module = request.module === undefined ? undefined : catalog.modules.get(request.module)
   if (request.module !== undefined && module === undefined) {
     const hasNoKey = licenses.validity.refusal() === 'notLicensed'

@@ -1,13 +1,15 @@
 import type { DenialView, MayUse } from '../contract.ts'
 import type { Core } from '../core.ts'
 import type { Session } from '../graph.ts'
+import { TRUE_REFUSALS_LEVEL } from '../levels.ts'
 import type { Row, RowKey } from '../rows.ts'
+import type { LicenseRequest } from './asked.ts'
 import { keptFromMs, type UsageRetention } from './keeping.ts'
 import { ticketOf } from './ticket.ts'
 
 /** The record of a refused license check-out. Stored as row `e/<id>`. */
 class Denial implements Row {
-  readonly view: DenialView
+  view: DenialView
   dirtyAt = -1
   stored = false
   gone = false
@@ -37,6 +39,8 @@ export class DenialLog {
   readonly #core: Core
   readonly #keeping: UsageRetention
   readonly #ring = new Map<number, Denial>()
+  /** The refusals whose user has not got the license since, by {@link demandKey}. Each set has the oldest first. */
+  readonly #unserved = new Map<string, Set<Denial>>()
   #oldest = 1
   #last = 0
 
@@ -71,11 +75,48 @@ export class DenialLog {
       ...denial,
       ticket,
     })
-    this.#ring.set(this.#last, entry)
+    this.#keep(entry)
     this.#core.rows.mark(entry)
     this.forgetOld()
     while (this.#ring.size > denialsMax) this.#forgetOldest()
     return ticket
+  }
+
+  #keep(entry: Denial): void {
+    this.#ring.set(entry.view.id, entry)
+    if (entry.view.isServed) return
+    const key = demandKey(entry.view)
+    this.#unserved.set(key, (this.#unserved.get(key) ?? new Set<Denial>()).add(entry))
+  }
+
+  /** Marks the earlier refusals of a request that is being granted, so that its user no longer counts as blocked. */
+  noteServed({ session, subject, owner, feature, module, callerGroup, pools }: LicenseRequest): void {
+    if (this.#unserved.size === 0 || this.#core.level < TRUE_REFUSALS_LEVEL) return
+    const { installation, namespace } = session
+    const product = pools[0]?.product ?? 0
+    const key = demandKey({
+      ...subject,
+      installation,
+      namespace,
+      owner,
+      feature,
+      module,
+      product,
+      callerGroup,
+    })
+    for (const entry of this.#unserved.get(key) ?? []) {
+      entry.view = { ...entry.view, isServed: true }
+      this.#core.rows.mark(entry)
+    }
+    this.#unserved.delete(key)
+  }
+
+  /** Returns each user's latest refusal of each license that the user has not got since, oldest first. */
+  unserved(fromMs: number, mayUse: MayUse): DenialView[] {
+    return [...this.#unserved.values()]
+      .map((attempts) => [...attempts].at(-1)!.view)
+      .filter(({ atMs, namespace = '' }) => atMs >= fromMs && mayUse(namespace))
+      .sort((a, b) => a.id - b.id)
   }
 
   forgetOld(): void {
@@ -86,6 +127,9 @@ export class DenialLog {
   #forgetOldest(): void {
     const oldest = this.#ring.get(this.#oldest)!
     this.#ring.delete(this.#oldest)
+    const key = demandKey(oldest.view)
+    const attempts = this.#unserved.get(key)
+    if (attempts?.delete(oldest) && attempts.size === 0) this.#unserved.delete(key)
     this.#core.rows.remove(oldest)
     this.#oldest += 1
   }
@@ -110,7 +154,24 @@ export class DenialLog {
     const entry = new Denial(view)
     entry.stored = true
     if (this.#ring.size === 0) this.#oldest = entry.view.id
-    this.#ring.set(entry.view.id, entry)
+    this.#keep(entry)
     this.#last = entry.view.id
   }
+}
+
+type Demand = Pick<
+  DenialView,
+  'installation' | 'user' | 'group' | 'host' | 'owner' | 'feature' | 'product'
+> & {
+  readonly namespace?: string | undefined
+  readonly module?: number | undefined
+  readonly callerGroup?: string | undefined
+}
+
+/** Returns the text that is equal for all attempts of one user to get one license in one business group. */
+function demandKey(demand: Demand): string {
+  const { installation, namespace, user, host, owner, group, callerGroup = group } = demand
+  const { module, feature, product } = demand
+  const wanted = `${module}\0${feature}\0${feature === '' ? product : 0}`
+  return `${installation}\0${namespace}\0${user || host || owner}\0${group}\0${callerGroup}\0${wanted}`
 }

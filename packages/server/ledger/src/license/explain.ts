@@ -2,6 +2,7 @@ import { isShortage } from '@tranca/license-key'
 import { expect, expecting } from '@tranca/messages'
 import type { LedgerCause } from '@tranca/protocol'
 import type { DenialView, LicenseHolder, LicenseRule, LicenseTried } from '../contract.ts'
+import { TRUE_REFUSALS_LEVEL } from '../levels.ts'
 import { LICENSE_HOLDERS_SHOWN_MAX } from '../limits.ts'
 import { type Detail, type Refusal, refuse } from '../result.ts'
 import type { LicenseRequest } from './asked.ts'
@@ -338,6 +339,7 @@ function earliestFreeMs(
   let earliest: number | undefined
   if (cause === 'coolDown' && pool !== undefined) earliest = asked.coolDownEndIn(pool)
   for (const { pool } of looked) {
+    if (pool.used > pool.inForce && core.level >= TRUE_REFUSALS_LEVEL) continue
     const next = pool.dues.nextDeadlineMs()
     if (next !== undefined && (earliest === undefined || next < earliest)) earliest = next
   }

@@ -18,6 +18,7 @@ import { HOUR_MS } from './hours.ts'
 import { keptFromMs } from './keeping.ts'
 import { loanById } from './lend.ts'
 import type { Licenses } from './licenses.ts'
+import { missingUnits } from './missing-units.ts'
 import { ownSeat } from './own-seat.ts'
 import { INSTALLATIONS, type Pool, poolId } from './pool.ts'
 import { requestFieldsOf } from './rules.ts'
@@ -49,11 +50,11 @@ function productView(licenses: Licenses, pool: Pool): ProductView {
     nature: spec.nature,
     installation: pool.installation,
     total: pool.listed ? pool.total : 0,
-    overdraft: pool.overdraft,
+    overdraft: pool.listed ? pool.overdraft : 0,
     used,
     resting: pool.resting,
     lingering: pool.lingering,
-    available: Number.isFinite(most) ? Math.max(0, most - used) : 0,
+    available: pool.listed && Number.isFinite(most) ? Math.max(0, most - used) : 0,
     reserved: pool.rules?.unfilled ?? 0,
     borrowed: pool.borrowed,
     assigned: pool.assigned,
@@ -66,6 +67,7 @@ function productView(licenses: Licenses, pool: Pool): ProductView {
     peakConnections: peaks.connections,
     validity: licenses.validity.state,
     validUntil: licenses.validity.key?.validUntil ?? '',
+    ...(!pool.listed && { isDropped: true }),
   }
 }
 
@@ -196,13 +198,18 @@ function* runningOf(licenses: Licenses, pools: Licenses['catalog']['poolList']):
 
 export const licenseDenials: Read<'license.denials'> = (
   { licenses, core },
-  { after, limit, blocked },
+  { after, limit, blocked, missing },
   _namespace,
   wallMs,
   mayUse,
 ) => {
   const page = licenses.denials.list(after, pageSize(limit, core.limits.listMax), mayUse)
-  return { ok: true, value: blocked ? { ...page, blocked: blockedNow(licenses, wallMs, mayUse) } : page }
+  const value = {
+    ...page,
+    ...(blocked && { blocked: blockedNow(licenses, wallMs, mayUse) }),
+    ...(missing && { missing: missingUnits(licenses, wallMs, mayUse) }),
+  }
+  return { ok: true, value }
 }
 
 export const licenseValidity: Read<'license.validity'> = ({ licenses }) => {

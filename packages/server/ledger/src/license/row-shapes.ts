@@ -263,6 +263,7 @@ export const denialShape = numbered(
     callerGroup: optional(text),
     priority: optional(whole),
     namespace: optional(text),
+    isServed: optional(flag),
   }),
 )
 

@@ -47,10 +47,11 @@ export function noteWaitEnded({ days, core }: Licenses, { asked, order }: Licens
 }
 
 /**
- * Clears today's unmet demand of the request's consumer, in all pools that could serve the request. Call it before the
- * request gets its units from any of them.
+ * Clears today's unmet demand of the request's consumer, in all pools that could serve the request, and marks its
+ * refusals as served. Call it before the request gets its units from any of these pools.
  */
-export function noteServed({ days, core }: Licenses, asked: LicenseRequest): void {
+export function noteServed({ days, core, denials }: Licenses, asked: LicenseRequest): void {
+  denials.noteServed(asked)
   for (const pool of asked.pools) {
     const row = days.find(pool)
     if (row === undefined || row.lackedUnits === 0) continue

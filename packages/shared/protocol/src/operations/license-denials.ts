@@ -27,6 +27,8 @@ const blocked = struct({
   ),
 })
 
+const missing = struct({ product: count, name: word, installation, units: count })
+
 /** Lists the refused license checkouts, the latest first. */
 export const licenseDenials = operation({
   code: 100,
@@ -39,6 +41,7 @@ export const licenseDenials = operation({
     after: optional(count, "The last page's `next`."),
     limit,
     blocked: optional(boolean, 'Also answer who gets no unit now.'),
+    missing: optional(boolean, 'Also answer which additional units would let the refused users in.'),
   },
   result: {
     denials: many(denialView),
@@ -46,6 +49,10 @@ export const licenseDenials = operation({
     blocked: optional(
       many(blocked),
       'By product, type of installation and cause; waits and refusals have separate entries. Absent: not asked for.',
+    ),
+    missing: optional(
+      many(missing),
+      'The units to buy for the users who were refused for a lack of units in the last 15 minutes, and would be refused again. Absent: not asked for.',
     ),
   },
   example: {},

@@ -254,6 +254,10 @@ export const productView = struct({
   peakConnections: documented(count, 'Largest number of grants at the same time, with any status.'),
   validity: validityState,
   validUntil: word,
+  isDropped: optional(
+    boolean,
+    'The key no longer has the product. It is listed while somebody still has a unit of it.',
+  ),
 })
 
 export const grantView = struct({
@@ -315,6 +319,7 @@ export const denialView = struct({
     word,
     'Of the session. Absent if the release that recorded the refusal did not store it.',
   ),
+  isServed: optional(boolean, 'The same user has got the same license since.'),
 })
 
 export const countsUntilMs = optional(
