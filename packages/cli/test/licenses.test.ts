@@ -340,6 +340,11 @@ await t.test('a smaller key says what falls below its use, and ends nobody', asy
     t.match(said, /Any 1 of these 2 holders may be refused.*eva,\sdora/s)
   t.equal((await trancaJson<object[]>(['license', 'grants'], here)).length, 2)
   t.match(await trancaJson(['key', 'history'], here), [{ serial: 1 }, { serial: 2, removed: [4_177] }])
+  t.match(
+    (await tranca(['license', 'list'], here)).stderr,
+    'Product 4000 is over its limit in production: 2 of 1 in use.',
+  )
+  t.match((await tranca(['doctor'], here)).stdout, /Full \(4000\) is over its limit: 2 of 1 in use/)
 })
 
 await t.test('a leader that is killed takes no unit with it', async (t) => {
@@ -435,3 +440,24 @@ await t.test('a later key names the waiting key that it replaces', async (t) => 
   t.match(stdout, `On ${days.validFrom}, this key takes the place of the waiting key 900.`)
   t.match(stdout, "Compared with today's key")
 })
+
+await t.test(
+  'no command promises a unit above the limit, or takes unrecorded refusals for none',
+  async (t) => {
+    const install = (serial: number, products: readonly Product[]) =>
+      trancaJson(['key', 'install', keyFile(serial, products), '--yes'], here)
+    const session = await connect({ addresses: cluster.addresses, namespace: 'production', client: 'erp-1' })
+    t.teardown(() => session.close({ deadlineMs: 1_000 }))
+    await install(910, [full, { ...named, quantity: 3 }])
+    for (const user of ['gil', 'hugo', 'iara'])
+      await session.request({ op: 'license.assign', product: 4_016, user })
+    await session.owner('gil').license(4_000, { user: 'gil' })
+    await install(911, [{ ...named, quantity: 1 }])
+    t.match((await tranca(['license', 'unassign', '4016', 'iara'], here)).stderr, /No unit becomes free/)
+    t.match((await tranca(['license', 'list'], here)).stderr, /Product 4000 is no longer in the key/)
+    t.match((await tranca(['doctor'], here)).stdout, /Full \(4000\) is no longer in the license key/)
+    const { version, rules } = await session.request({ op: 'license.rulesGet' })
+    await session.request({ op: 'license.rules', version: version + 1, rules, usageDays: 0 })
+    t.match((await tranca(['license', 'denials'], here)).stderr, /the cluster keeps no refusals/)
+  },
+)

@@ -1,4 +1,5 @@
 import type { RequestOf } from '@tranca/client'
+import { hasRoomAfter } from '@tranca/license-key/internal'
 import { limits as wireLimits } from '@tranca/protocol'
 import type { Command } from 'commander'
 import { type Kit, leaf } from '../command-kit.ts'
@@ -137,7 +138,11 @@ async function unassign(
   // A mistyped name must not look like success.
   if (before === undefined) throw new CliError('unknownNamed', `${user} has no unit`, { product, user })
   const { freeInMs, grants = 0 } = (await look()) ?? {}
-  const key = freeInMs !== undefined ? 'waits' : grants > 0 ? 'inUse' : 'free'
+  const { products } = await context.ask({ op: 'license.list', installation })
+  const pool = products.find((each) => each.product === product)
+  const isKept = freeInMs !== undefined || grants > 0
+  const hasRoom = pool !== undefined && hasRoomAfter(pool, Number(isKept))
+  const key = !hasRoom ? 'over' : freeInMs !== undefined ? 'waits' : grants > 0 ? 'inUse' : 'free'
   const wait = freeInMs === undefined ? undefined : formatDuration(freeInMs)
   context.out.data({ product, user, ...result, ...(freeInMs !== undefined && { freeInMs }) }, () => {
     context.out.say(`say.unassigned.${key}`, { product, user, wait, ...result })

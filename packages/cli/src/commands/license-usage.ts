@@ -250,6 +250,9 @@ async function denials(context: Context, options: { limit?: string }): Promise<v
     )
   })
   warnOfMore(out, limit, total)
+  if (rows.length > 0) return
+  const { usageDays } = await context.ask({ op: 'license.usage', fromMs: 0, toMs: 0, by: 'product' })
+  if (usageDays === 0) out.say('say.refusalsNotKept')
 }
 
 type Pool = ResultOf<'license.list'>['products'][number]

@@ -1,3 +1,4 @@
+import { isOverLimit } from '@tranca/license-key/internal'
 import { LICENSE_HOLDERS_MAX, licenseFields, ruleText, variantOf } from '@tranca/messages'
 import type { Command } from 'commander'
 import type { Cell } from '../columns.ts'
@@ -138,6 +139,10 @@ async function list(context: Context, options: { installation?: string }): Promi
         each.validUntil,
       ]),
     )
+    for (const { product, installation: type, used, total, isDropped } of shown.filter(isOverLimit)) {
+      const values = { product, installation: out.word(type), used, total }
+      out.say(isDropped ? 'say.productDropped' : 'say.productOver', values)
+    }
   })
 }
 
@@ -230,8 +235,8 @@ async function explain(context: Context, options: ExplainOptions, wanted: string
           each.product,
           each.name,
           each.used,
-          each.total,
-          each.overdraft,
+          // The refusal has the last amounts of a product that the key has dropped.
+          ...(each.outcome === 'notInContract' ? [0, 0] : [each.total, each.overdraft]),
           each.reserved,
           each.queued,
           out.word(each.outcome),

@@ -997,6 +997,12 @@ export const en = {
   'say.assigned': "'{user}' has a unit of product {product}: {assigned} of {total} assigned.",
   'say.unassigned.free':
     "'{user}' no longer has a unit of product {product}, and it is free. {assigned} of {total} assigned.",
+  'say.unassigned.over':
+    "'{user}' is no longer assigned to product {product}. No unit becomes free for others, because the product's use was above its limit. {assigned} of {total} assigned.",
+  'say.productOver': 'Product {product} is over its limit in {installation}: {used} of {total} in use.',
+  'say.productDropped': 'Product {product} is no longer in the key, but is still in use in {installation}.',
+  'say.refusalsNotKept':
+    "Users may have been refused: the cluster keeps no refusals. To keep them, choose a number of days on the monitor's page Policy.",
   'say.unassigned.waits':
     "'{user}' no longer has a unit of product {product}. Others can have it in {wait}, as the key asks for. {assigned} of {total} assigned.",
   'say.unassigned.inUse':

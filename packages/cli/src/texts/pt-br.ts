@@ -1014,6 +1014,12 @@ export const ptBr: Readonly<Record<TextKey, string>> = {
   'say.assigned': "'{user}' tem uma unidade do produto {product}: {assigned} de {total} atribuídas.",
   'say.unassigned.free':
     "'{user}' não tem mais uma unidade do produto {product}, e ela está livre. {assigned} de {total} atribuídas.",
+  'say.unassigned.over':
+    "'{user}' não tem mais a atribuição do produto {product}. Nenhuma unidade fica livre para outros, porque o uso do produto estava acima do limite. {assigned} de {total} atribuídas.",
+  'say.productOver': 'O produto {product} está acima do limite em {installation}: {used} de {total} em uso.',
+  'say.productDropped': 'O produto {product} não está mais na chave, mas continua em uso em {installation}.',
+  'say.refusalsNotKept':
+    'Pode ter havido usuários recusados: o cluster não guarda recusas. Para guardá-las, escolha um número de dias na página Política do monitor.',
   'say.unassigned.waits':
     "'{user}' não tem mais uma unidade do produto {product}. Outros podem tê-la em {wait}, como a chave pede. {assigned} de {total} atribuídas.",
   'say.unassigned.inUse':

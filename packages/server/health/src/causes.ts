@@ -78,12 +78,12 @@ const families: readonly Family[] = [
     belongs: ({ values }, head) => values.cause === head.values.cause,
   },
   {
-    heads: ['productQueued', 'productFull'],
+    heads: ['productQueued', 'productOver', 'productFull'],
     details: ['usersRefused', 'usersWaiting'],
     belongs: (finding, { values: { installation = 'production', product } }) =>
-      keepsUsersOut(finding) &&
+      (keepsUsersOut(finding) || finding.code === 'productOver') &&
       finding.values.product === product &&
-      finding.values.installation === installation,
+      (finding.values.installation ?? 'production') === installation,
   },
   { heads: ['gateHasUnit'], details: ['moreGateUnits'] },
   { heads: ['sessionsExceeded'], details: ['sessionsNearLimit'] },

@@ -47,6 +47,10 @@ function roundOf(facts: Facts): FindingRound {
     const { from, name, namespace, node, to } = finding.values
     findings.set(key, {
       ...finding,
+      // The history keeps a finding's durations, which mean nothing without the time at which they were measured.
+      ...(['ageMs', 'forMs', 'waitedMs'].some((one) => one in finding.values) && {
+        values: { ...finding.values, seenMs: facts.nowMs },
+      }),
       key,
       members: finding.topic === 'cluster' ? names.filter((one) => [name, from, to, node].includes(one)) : [],
       ...(typeof namespace === 'string' && { namespace }),

@@ -3,7 +3,7 @@ import { pagesOf } from '@tranca/client/internal'
 import { isMemberChurn } from '@tranca/messages'
 import type { FindingCode } from './finding.ts'
 import { parseDetail } from './finding-detail.ts'
-import { describe, type Style } from './texts/index.ts'
+import { pastTitleOf, type Style } from './texts/index.ts'
 import { withoutAdvice } from './without-advice.ts'
 
 type Page = ResultOf<'history.list'>
@@ -88,9 +88,12 @@ export function endOf({ atMs, untilMs = atMs, isLasting }: TimelineEntry): numbe
  * Returns the title of the health finding that a history line records, without any advice. Returns undefined if the line
  * has no finding, or one whose code this release does not know.
  */
-export function findingTitle({ name, detail }: Line, style: Style): string | undefined {
+export function findingTitle({ name, detail, atMs, sinceMs = atMs }: Line, style: Style): string | undefined {
   const { values, ...more } = parseDetail(name, detail)
-  return values && describe({ ...more, code: name as FindingCode, values }, withoutAdvice(style)).title
+  if (values === undefined) return undefined
+  // A line that 0.6.0 has written lacks `seenMs`, and mostly has the values from the beginning of its finding.
+  const seenMs = Number(values.seenMs ?? sinceMs)
+  return pastTitleOf({ ...more, code: name as FindingCode, values }, seenMs, withoutAdvice(style))
 }
 
 /**

@@ -4,7 +4,7 @@ import t from 'tap'
 import { incidentsOf } from '../src/incidents/incidents.ts'
 import { storyOf } from '../src/incidents/story.ts'
 import { problemCatalogs } from '../src/problems/catalogs.ts'
-import type { Style } from '../src/texts/index.ts'
+import { catalogs, type Style } from '../src/texts/index.ts'
 import { findingTitle, type TimelineEntry } from '../src/timeline.ts'
 
 const style: Style = {
@@ -53,6 +53,38 @@ t.test('two absences that do not overlap are two incidents, each with its electi
     ['leader n2', 'absence n1', 'member n1'],
     ['leader n3', 'absence n2', 'member n2'],
   ])
+})
+
+t.test('two absences that overlap are one incident, however late the second one begins', async (t) => {
+  t.strictSame(
+    kindsOf(
+      line('absence.ended', 'n3', [100, 900]),
+      line('service.interrupted', 'n1', [499, 600]),
+      line('absence.ended', 'n2', [500, 600]),
+      line('absence.ended', 'n1', [1_000, 1_100]),
+    ),
+    [['absence n3', 'service n1', 'absence n2'], ['absence n1']],
+  )
+})
+
+t.test('a finding in the history has no time that is relative to its first moment', async (t) => {
+  const titleOf = (code: string, values: object, language: Style['language'] = 'en') =>
+    findingTitle(line('finding.ended', code, [100, 940], { detail: JSON.stringify({ values }) }), {
+      ...style,
+      language,
+    })!
+  const client = { name: 'erp', address: 'h', ageMs: 4_000 }
+  t.match(titleOf('clientRevoked', client), /, last on 96000$/)
+  t.match(titleOf('clientRevoked', { ...client, seenMs: 500_000 }), /, last on 496000$/)
+  t.match(titleOf('backupOld', { name: 'n1', ageMs: 4_000 }), /old, at n1 \(as of 100000\)$/)
+  for (const language of ['en', 'pt-BR'] as const) {
+    const stale = Object.entries(catalogs[language]).filter(([code, text]) => {
+      const values = Object.fromEntries([...text.matchAll(/\{(\w+)/g)].map(([, name]) => [name, 4_000]))
+      const title = titleOf(code, values, language)
+      return /4s ago|há 4s/.test(title) && !/ 100000\)$/.test(title)
+    })
+    t.strictSame(stale, [], language)
+  }
 })
 
 t.test('a long warning or absence does not swallow the faults of other hours', async (t) => {

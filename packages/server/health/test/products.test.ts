@@ -28,10 +28,26 @@ t.test('a warning names the features whose next user is refused, and no others',
     'productFull 10 Billing',
   ])
   t.strictSame(findings([payroll(5)]), ['productNearlyFull 40'], 'on demand serves at its limit')
-  t.strictSame(findings([payroll(6), product(10, 0, 12)]), ['productFull 40 Payroll'])
+  t.strictSame(findings([payroll(6), product(10, 0, 12)]), ['productOver 40'])
   t.strictSame(findings([product(10, 12, 12, { overdraft: 2, available: 2 })]), ['productNearlyFull 10'])
   const elsewhere = product(10, 0, 12, { installation: 'homologation' })
   t.strictSame(findings([product(11, 2, 2), elsewhere]), ['productFull 11 Billing'])
+})
+
+t.test('a product over its limit is reported, even if its features have another product', async (t) => {
+  const spare = product(10, 0, 12)
+  t.strictSame(findings([product(11, 5, 2), spare]), ['productOver 11'])
+  t.strictSame(findings([product(11, 2, 0), spare]), ['productOver 11'], 'its units went to development')
+  t.strictSame(findings([product(11, 5, 2, { queued: 1 }), spare]), ['productQueued 11', 'productOver 11'])
+  t.strictSame(findings([product(11, 2, 0, { isDropped: true, inUse: 1 }), spare]), ['productDropped 11'])
+  t.strictSame(findings([product(70, 1, 0, { nature: 'enabling', isDropped: true, inUse: 1 })]), [
+    'productDropped 70',
+  ])
+  t.strictSame(findings([product(11, 3, 2, { overdraft: 1 }), spare]), [], 'an overdraft is within the limit')
+  const assigned = product(30, 15, 0, { nature: 'named', isDropped: true, inUse: 0 })
+  t.strictSame(findings([assigned, spare]), [], 'nobody uses the assignments that a dropped product keeps')
+  t.strictSame(findings([product(70, 9, 0, { nature: 'enabling' }), spare]), [])
+  t.strictSame(findings([product(11, 5, 2, { installation: 'homologation' })]), ['homologationFull 11'])
 })
 
 t.test('a long list of features is cut with a count, and has no internal ones', async (t) => {

@@ -30,17 +30,15 @@ export interface Incident {
  * 2. Every other entry, such as an election, a warning or a refusal, joins the nearest outage within 30 seconds.
  * 3. The remaining entries are one incident if they begin within 30 seconds.
  *
- * A member may be away for days, so only the beginning and the end of an absence count, and not the time between them.
+ * A member may be away for days, so the time between the beginning and the end of an absence counts only for another
+ * absence.
  */
 export function incidentsOf(history: History, range: TimelineRange = {}): Incident[] {
   const entries = timelineOf(history, { onlyFaults: true }).reverse()
-  const withOutage: TimelineEntry[][] = []
-  let reachMs = Number.NEGATIVE_INFINITY
+  let withOutage: TimelineEntry[][] = []
   for (const outage of entries.filter(isOutage)) {
-    if (outage.atMs > reachMs) withOutage.push([])
-    withOutage.at(-1)!.push(outage)
-    const limitMs = stopOf(outage) ? Number.POSITIVE_INFINITY : outage.atMs + NEAR_MS
-    reachMs = Math.max(reachMs, Math.min(endOf(outage), limitMs))
+    const joined = withOutage.filter((group) => group.some((earlier) => overlaps(earlier, outage)))
+    withOutage = [...withOutage.filter((group) => !joined.includes(group)), [...joined.flat(), outage]]
   }
   const periods = withOutage.flatMap((group) => group.flatMap(periodsOf).map((one) => ({ ...one, group })))
   const withoutOutage: TimelineEntry[][] = []
@@ -66,6 +64,11 @@ export function isAbsence({ kind }: TimelineEntry): boolean {
 
 function isOutage(entry: TimelineEntry): boolean {
   return isAbsence(entry) || stopOf(entry) !== undefined
+}
+
+function overlaps(earlier: TimelineEntry, later: TimelineEntry): boolean {
+  const limitMs = isAbsence(earlier) && !isAbsence(later) ? earlier.atMs + NEAR_MS : Number.POSITIVE_INFINITY
+  return later.atMs <= Math.min(endOf(earlier), limitMs)
 }
 
 interface Period {

@@ -1,3 +1,4 @@
+import { isOverLimit } from '@tranca/license-key/internal'
 import type { Facts } from '../facts.ts'
 import { bad, type Finding, info, warn } from '../finding.ts'
 import type { KeyOutline } from '../key-outline.ts'
@@ -10,14 +11,18 @@ const NEARLY_FULL = 0.95
 const FEATURES_NAMED_MAX = 3
 
 /**
- * Reports the products whose license units are all or nearly all in use. Unless requests are queued, a full product is
- * not reported while each of its features can get a unit from another product.
+ * Reports the products that are over their limit, or whose license units are all or nearly all in use. Unless requests
+ * are queued, a product that is merely full is not reported while each of its features can get a unit from another one.
  */
-export function checkProducts({ products = [], key }: Facts): Finding[] {
+export function checkProducts({ products = [], key, sites }: Facts): Finding[] {
+  // The end of a site's lease also leaves units in use beyond the total, and has a finding of its own.
+  const hasLeaseEnded = ({ product }: Product) =>
+    sites?.leases.some((each) => each.isOwn && each.kind === 'ended' && each.product === product)
+  const over = products.filter((one) => isOverLimit(one) && !hasLeaseEnded(one)).map(overLimitFinding)
   // Skip the products that only enable a feature, because they have no license units that could run out.
   const counted = products.filter(({ nature }) => nature !== 'enabling')
   if (key?.isSite === false && counted.length > 0 && counted.every(({ total }) => total === 0)) {
-    return [warn('noUnits')]
+    return [warn('noUnits'), ...worst(over, 'moreProducts')]
   }
   const pools = new Map(products.map((one) => [`${one.product} ${one.installation}`, one]))
   const hasOther = ({ products: list, assignedOnly }: Feature, own: Product): boolean =>
@@ -39,8 +44,10 @@ export function checkProducts({ products = [], key }: Facts): Finding[] {
     }
     // A full product in a homologation (test) installation is only a note. A load test is no reason to buy units or to
     // raise an alarm.
-    if (installation === 'homologation') return hasCapacity(one) ? [] : [info('homologationFull', values)]
+    if (installation === 'homologation')
+      return hasCapacity(one) || isOverLimit(one) ? [] : [info('homologationFull', values)]
     if (used >= total && queued > 0) return [bad('productQueued', values)]
+    if (isOverLimit(one)) return []
     const features = key?.features.filter(({ products: list }) => list.includes(product)) ?? []
     // Find the features that have no other product to take a unit from. For an on-demand product, that is all its
     // features: above its limit, a request is refused without trying the products listed after it.
@@ -49,7 +56,23 @@ export function checkProducts({ products = [], key }: Facts): Finding[] {
     if (hasCapacity(one)) return [info('productNearlyFull', values)]
     return [warn('productFull', { ...values, features: namesOf(depending) || name })]
   })
-  return worst(found, 'moreProducts')
+  return worst([...over, ...found], 'moreProducts')
+}
+
+function overLimitFinding({
+  product,
+  name,
+  used,
+  total,
+  overdraft,
+  installation,
+  isDropped,
+}: Product): Finding {
+  const values = { name, product, used, total, ...(installation !== 'production' && { installation }) }
+  if (installation === 'homologation') return info('homologationFull', values)
+  return isDropped
+    ? warn('productDropped', values)
+    : warn('productOver', { ...values, count: used - total - overdraft })
 }
 
 /**

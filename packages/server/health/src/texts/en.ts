@@ -220,6 +220,10 @@ export const en = {
     '{name} ({product}): {used:number} of {total:number} in use. It is nearly full: look who is idle, or reserve units.',
   homologationFull:
     '{name} ({product}): {used:number} of {total:number} in use in homologation. These units do not count for production.',
+  productOver:
+    '{name} ({product}) is over its limit: {used:number} of {total:number} in use. No further user gets it. Reduce the use by {count:number}, or ask your supplier for a larger contract.',
+  productDropped:
+    '{name} ({product}) is no longer in the license key, but is still in use. No further user gets it. If you still need it, ask your supplier for a key that has it.',
   productFull:
     '{name} ({product}): {used:number} of {total:number} in use. The next user will be refused in: {features}.',
   productQueued:

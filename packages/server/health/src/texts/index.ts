@@ -80,6 +80,28 @@ export function describe(finding: Shown, style: Style): Description {
   }
 }
 
+/** Matches "4 s ago" in a template, in either language. */
+const AGO = /\{ageMs:duration\} ago|há \{ageMs:duration\}/
+const PAST_WORDS: Readonly<Record<Language, { readonly at: string; readonly asOf: string }>> = {
+  en: { at: 'on {agoMs:moment}', asOf: ' (as of {seenMs:moment})' },
+  'pt-BR': { at: 'em {agoMs:moment}', asOf: ' (situação em {seenMs:moment})' },
+}
+
+/**
+ * Returns the title of a finding for the history, where it is read long after it was made. "4 s ago" becomes a date and
+ * time, and any other duration that counts up to the present gets the time at which it was measured.
+ *
+ * @param seenMs the time at which the finding's values were measured
+ */
+export function pastTitleOf(finding: Shown, seenMs: number, style: Style): string {
+  const { at, asOf } = PAST_WORDS[style.language]
+  const [first = ''] = catalogs[style.language][finding.code].split('. ')
+  const dated = first.replace(/\.$/, '').replace(AGO, at)
+  const isRelative = /\{(age|for|waited)Ms:duration\}/.test(dated) && !dated.includes(':moment}')
+  const values = { ...finding.values, seenMs, agoMs: seenMs - Number(finding.values.ageMs ?? 0) }
+  return write(isRelative ? dated + asOf : dated, { ...finding, values }, style)
+}
+
 /**
  * Returns one sentence that names the worst finding. If the finding arrived without its values, the sentence shows only
  * its code.

@@ -219,6 +219,10 @@ export const ptBr: Readonly<Record<keyof typeof en, string>> = {
     '{name} ({product}): {used:number} de {total:number} em uso. Está quase cheio: veja quem está parado, ou reserve unidades.',
   homologationFull:
     '{name} ({product}): {used:number} de {total:number} em uso em homologação. Essas unidades não contam para a produção.',
+  productOver:
+    '{name} ({product}) está acima do limite: {used:number} de {total:number} em uso. Nenhum outro usuário o recebe. Reduza o uso em {count:number} ou peça um contrato maior ao fornecedor.',
+  productDropped:
+    '{name} ({product}) não está mais na chave de licença, mas continua em uso. Nenhum outro usuário o recebe. Se você ainda precisa dele, peça ao fornecedor uma chave que o inclua.',
   productFull:
     '{name} ({product}): {used:number} de {total:number} em uso. O próximo usuário será recusado em: {features}.',
   productQueued:

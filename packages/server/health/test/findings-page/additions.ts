@@ -328,7 +328,7 @@ export const cures = byHeading(
     'Abra a página Números do monitor ou execute `tranca sequence reconcile --settle`.',
   ],
   [
-    'productFull, productQueued',
+    'productOver, productFull, productQueued',
     'See who has the units with `tranca license grants`. Ask idle users to sign out, or ask your supplier for more units.',
     'Veja quem está com as unidades com `tranca license grants`. Peça aos usuários ociosos que saiam, ou peça mais unidades ao fornecedor.',
   ],

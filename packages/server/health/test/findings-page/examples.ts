@@ -142,6 +142,7 @@ const special: readonly (readonly [RegExp, Examples])[] = [
   ],
   [/^(users\w+)$/, { cause: 'reservedForOthers' }],
   [/^(productFull|productQueued|homologationFull)$/, { used: 100 }],
+  [/^(productOver)$/, { used: 103, count: 3 }],
   [
     /^(metricDiffers)$/,
     { countedIn: usual.namespace!, counted: 120, otherIn: ['bakery', 'padaria'], other: 45 },

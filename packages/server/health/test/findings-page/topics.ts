@@ -225,6 +225,8 @@ export const topics: readonly Topic[] = [
     codes: {
       everybodyRefused: 'bad',
       productQueued: 'bad',
+      productOver: 'warn',
+      productDropped: 'warn',
       productFull: 'warn',
       noUnits: 'warn',
       metricDiffers: 'warn',
