@@ -1,21 +1,19 @@
 import type { Admin } from '@tranca/client'
 import type { Caller } from '@tranca/gateway'
-import { csvOf, pageOf, readAsked } from '@tranca/web/server'
+import { csvOf, Format, pageOf, readAsked } from '@tranca/web/server'
 import t from 'tap'
-import { csvWordsOf } from '../src/server/csv.ts'
 import { listRoutes } from '../src/server/list-route.ts'
-import { connections } from '../src/server/lists/connections.ts'
-import { database } from '../src/server/lists/database.ts'
 import { holdings, withQueues } from '../src/server/lists/holdings.ts'
-import { metrics, named } from '../src/server/lists/named.ts'
-import { type ProductUse, products } from '../src/server/lists/products.ts'
-import { refusals, refusalsOf } from '../src/server/lists/refusals.ts'
-import { counters, doubts, gaps } from '../src/server/lists/sequences.ts'
+import type { ProductUse } from '../src/server/lists/products.ts'
+import { refusalsOf } from '../src/server/lists/refusals.ts'
 import { siteRows, sites } from '../src/server/lists/sites.ts'
 import type { Holding } from '../src/server/names.ts'
 import type { Readings } from '../src/server/readings.ts'
 import { monitorOptions } from '../src/server/routes.ts'
+import { productSheet } from '../src/server/sheets.ts'
 import { Tickets } from '../src/server/tickets.ts'
+import { exportTitles } from '../src/texts/export-titles.ts'
+import { textsOf } from '../src/texts/index.ts'
 import { callerWith } from './callers.ts'
 
 t.test('an exported list has the words and the numbers of its language', async (t) => {
@@ -26,44 +24,25 @@ t.test('an exported list has the words and the numbers of its language', async (
     installation: 'production',
     used: 1,
     total: 3,
-    fill: 'full',
-    queued: 1,
+    fill: 'free',
+    validUntil: '2027-03-31',
   }
   const csv = (language: 'en' | 'pt-BR') => {
-    const [titles = '', line = ''] = csvOf([row as unknown as ProductUse], products, {
-      ...csvWordsOf('products', language),
-      zone: 'UTC',
-    }).split('\r\n')
+    const columns = productSheet({
+      texts: textsOf(language),
+      titles: exportTitles[language],
+      format: new Format(language),
+    })
+    const [titles = '', line = ''] = csvOf(
+      [row as unknown as ProductUse],
+      { columns },
+      { language, zone: 'UTC' },
+    ).split('\r\n')
     t.match(titles, language === 'en' ? /Product/ : /Produto/)
     return line
   }
-  t.match(csv('pt-BR'), /^11;"'=Light;user";concorrente;produção;1;3;;"0,3333";"100.%, Esperando";/)
-  t.match(csv('en'), /^11,"'=Light;user",concurrent,production,1,3,,0\.3333,"100%, Waiting",/)
-})
-
-t.test('every column of an export has a title', async (t) => {
-  const lists = {
-    connections,
-    database,
-    doubts,
-    gaps,
-    holdings,
-    metrics,
-    named,
-    products,
-    refusals,
-    sites,
-    sequences: counters,
-  }
-  for (const language of ['en', 'pt-BR'] as const) {
-    const raw = Object.entries(lists).flatMap(([list, { columns }]) => {
-      const { titles } = csvWordsOf(list, language)
-      return Object.keys(columns).flatMap((name) =>
-        /^\p{Lu}/u.test(titles[name] ?? '') ? [] : [`${list} ${name}`],
-      )
-    })
-    t.strictSame(raw, [], language)
-  }
+  t.equal(csv('pt-BR'), `11;"'=Light;user";concorrente;1;3;;33%;;;;;;;;31/03/2027`)
+  t.equal(csv('en'), `11,"'=Light;user",concurrent,1,3,,33%,,,,,,,,2027-03-31`)
 })
 
 t.test("a form does not undo a colleague's change of a person or a site", async (t) => {
@@ -249,16 +228,16 @@ t.test('old rows say their age, and an export has new ones or fails', async (t) 
   t.equal((await ask('')).ageMs, undefined)
 })
 
-t.test('the export of refusals names a rule in words', async (t) => {
+t.test('the list of refusals names a rule in words', async (t) => {
   const rule = { kind: 'max', product: 10, subject: { type: 'group', value: '01' }, amount: 3 }
   const denials = [{ id: 1, atMs: 0, product: 10, feature: '', user: 'ana', cause: 'overMax', rule }]
   const key = { features: new Map(), modules: new Map() }
   const textIn = (language: 'en' | 'pt-BR') =>
     refusalsOf(denials as never, [{ product: 10, name: 'Full' }] as never, key, language).map(
-      refusals.columns.rule!.of,
+      ({ circumstances }) => circumstances,
     )
   t.strictSame(
     [...textIn('en'), ...textIn('pt-BR')],
-    ['limit 3: 10 Full (group 01)', 'limitar 3: 10 Full (grupo 01)'],
+    ['rule: limit 3 (group 01)', 'regra: limitar 3 (grupo 01)'],
   )
 })

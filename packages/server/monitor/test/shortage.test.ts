@@ -6,15 +6,26 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { Connector, connect, openAdmin, RefusedError, type RequestOf, type Session } from '@tranca/client'
 import { startDevCluster } from '@tranca/dev-cluster'
-import { addDays, dayOf, formatKeyFile, generateKeyPair, type LicenseKey, signKey } from '@tranca/license-key'
+import { openGateway } from '@tranca/gateway'
+import {
+  addDays,
+  dayOf,
+  formatKeyFile,
+  generateKeyPair,
+  isShortage,
+  type LicenseKey,
+  signKey,
+} from '@tranca/license-key'
 import { Random } from '@tranca/tool'
-import { testSeed } from '@tranca/tool/random'
+import { testSeed, testSeeds } from '@tranca/tool/random'
 import { until } from '@tranca/tool/until'
 import { checkCatalog, sampleCatalog } from '@tranca/vendor'
 import t from 'tap'
 import { explainAgain } from '../src/server/explain-again.ts'
+import { importNamed } from '../src/server/import-named.ts'
 import type { Connection } from '../src/server/lists/connections.ts'
 import type { TimelineRow } from '../src/server/lists/history.ts'
+import type { ProductUse } from '../src/server/lists/products.ts'
 import type { Refusal } from '../src/server/lists/refusals.ts'
 import type { SessionRow } from '../src/server/lists/sessions.ts'
 import type { Holding } from '../src/server/names.ts'
@@ -25,6 +36,7 @@ import type { Remedies } from '../src/server/remedies.ts'
 import { monitorOptions } from '../src/server/routes.ts'
 import { shortagesOf } from '../src/server/shortages.ts'
 import type { Ticket } from '../src/server/tickets.ts'
+import { ticketEn } from '../src/texts/ticket-en.ts'
 import { callerWith } from './callers.ts'
 
 t.setTimeout(300_000)
@@ -101,10 +113,12 @@ await t.test('three people are refused in Billing, and one idle holder makes roo
     tickets.push((await refusalOf(enter(user))).detail.ticket)
   }
   await refusalOf(enter('ana', 2))
-  const rows = async () =>
-    (await look()).shortages!.rows.map(({ what, cause, people, free, total, missing }) =>
-      [what, cause, people, free, total, missing?.units, missing?.name].join(' '),
+  const rows = async () => {
+    const { rows: found, wanted } = (await look()).shortages!
+    return found.map(({ what, cause, people, free, total }) =>
+      [what, cause, people, free, total, wanted?.[0]?.units, wanted?.[0]?.name].join(' '),
     )
+  }
   t.strictSame(await rows(), ['Billing, Stock exhausted 3 0 15 3 Light user'])
   const adviceWith = async (product: number) => {
     const readings = new Readings()
@@ -115,6 +129,7 @@ await t.test('three people are refused in Billing, and one idle holder makes roo
       {
         key: (await readings.key.get(admin)).value,
         products,
+        missing: (await admin.request({ op: 'license.denials', missing: true })).missing!,
         undistributed: [{ product, name: '', units: 5 }],
       },
     )
@@ -203,8 +218,12 @@ await t.test('idle units of the other share are offered, and nothing is to be bo
   const session = await open()
   t.teardown(() => session.close())
   await refusalOf(session.owner('db').license('database.server', { host: 'db-1', units: 4 }))
-  const row = (await look()).shortages!.rows.find(({ names }) => names[0] === 'db')!
-  t.strictSame([row.cause, row.products, row.missing], ['notDistributed', [50], undefined])
+  const { rows, wanted = [] } = (await look()).shortages!
+  const row = rows.find(({ names }) => names[0] === 'db')!
+  t.strictSame(
+    [row.cause, row.products, wanted.find((one) => one.product === 50)],
+    ['notDistributed', [50], undefined],
+  )
   const { shares, portal } = await get<Remedies>('remedies?products=50')
   t.strictSame(
     [shares, portal],
@@ -431,3 +450,190 @@ await t.test(
     await t.rejects(acquire(), { code: 'coolDown' })
   },
 )
+
+/** Replaces the rules, and with `usageDays` the time for which use and refusals are kept. */
+async function setRules(session: Session, rules: RequestOf<'license.rules'>['rules'], usageDays?: number) {
+  const { version } = await admin.request({ op: 'license.rulesGet' })
+  await session.request({
+    op: 'license.rules',
+    version: version + 1,
+    rules,
+    ...(usageDays !== undefined && { usageDays }),
+  })
+}
+
+/** Opens a session in a cluster that has no rules and has forgotten the refusals of the earlier tests. */
+async function openAfresh(): Promise<Session> {
+  const session = await open()
+  await setRules(session, [], 0)
+  await setRules(session, [], 30)
+  return session
+}
+
+const installOnly = (products: readonly object[], features: LicenseKey['features'] = []) =>
+  install({}, { products: products as LicenseKey['products'], features, modules: [] })
+const light = (quantity: number) => ({
+  id: 11,
+  name: 'Light',
+  nature: 'concurrent',
+  quantity,
+  consumerKey: [],
+})
+
+await t.test('a product over its limit, or dropped while in use, has true figures', async (t) => {
+  await installOnly([light(5)])
+  const session = await openAfresh()
+  t.teardown(() => session.close())
+  for (const user of ['a', 'b', 'c', 'd', 'e']) await session.owner(user).license(11, { user })
+  await installOnly([light(2)])
+  const { ticket } = (await refusalOf(session.owner('ana').license(11, { user: 'ana' }))).detail
+  const figures = async () => {
+    const { attention, shortages, figures } = await look()
+    const { rows } = await get<{ rows: ProductUse[] }>('products?installation=production')
+    return {
+      findings: attention
+        .filter(({ code, values }) => code.startsWith('product') && values.product === 11)
+        .map(({ code }) => code),
+      first: [rows[0]!.name, rows[0]!.fill],
+      fullest: figures!.fullest!.name,
+      buy: shortages!.wanted!.map(({ units }) => units),
+      idle: (await get<Remedies>('remedies?products=11')).holders.length,
+      mayAsk: (await get<Ticket>(`ticket?ticket=${ticket}`)).mayAsk,
+    }
+  }
+  const over = { first: ['Light', 'over'], fullest: 'Light', idle: 0, mayAsk: false }
+  t.strictSame(await figures(), { ...over, findings: ['productOver'], buy: [4] })
+  await installOnly([{ ...light(9), id: 10, name: 'Full' }])
+  t.strictSame(await figures(), { ...over, findings: ['productDropped'], buy: [6] })
+})
+
+await t.test('who has got a seat since, or was only on a list of names, is not kept from work', async (t) => {
+  await installOnly([light(1), { id: 31, name: 'Named', nature: 'named', quantity: 1 }])
+  const session = await openAfresh()
+  t.teardown(() => session.close())
+  const first = await session.owner('ana').license(11, { user: 'ana' })
+  const seat = { product: 11, user: 'bia' }
+  const acquire = () => session.request({ op: 'seat.acquire', ...seat, durationMs: 60_000 })
+  await refusalOf(acquire())
+  t.equal((await look()).shortages!.people, 1)
+  await first.release()
+  await acquire()
+  t.strictSame(await importNamed(session, 31, ['caio', 'dora']), {
+    refused: [{ user: 'dora', code: 'exhausted' }],
+  })
+  const { shortages, attention } = await look()
+  t.strictSame(
+    [shortages, attention.filter(({ code }) => code === 'usersRefused')],
+    [{ people: 0, rows: [] }, []],
+  )
+  await setRules(session, [], 0)
+  await refusalOf(session.owner('eva').license(11, { user: 'eva' }))
+  const unknown = await look()
+  t.strictSame(
+    [unknown.keepsNoRefusals, unknown.shortages, unknown.figures!.refused],
+    [true, undefined, undefined],
+  )
+  await session.request({ op: 'seat.release', ...seat })
+  await session.request({ op: 'license.unassign', product: 31, user: 'caio' })
+})
+
+await t.test('buying what the page asks for lets everybody in, and one unit fewer does not', async (t) => {
+  const ids = [101, 102]
+  const features = [{ id: 'any', name: 'Any', products: ids }]
+  for (const seed of testSeeds(3)) {
+    const random = new Random(seed)
+    const session = await openAfresh()
+    const buy = (quantities: readonly number[]) =>
+      installOnly(
+        ids.flatMap((id, at) => (quantities[at]! > 0 ? { ...light(quantities[at]!), id } : [])),
+        features,
+      )
+    const seats = Array.from({ length: 12 }, (_, at) => ({
+      ...random.pick([{ feature: 'any' }, { product: 101 }, { product: 102 }]),
+      user: `u${at}`,
+      company: random.pick(['01', '02']),
+    }))
+    type Seats = typeof seats
+    const lackingOf = async (some: Seats) => {
+      const lacking: Seats = []
+      for (const seat of some) {
+        await session
+          .request({ op: 'seat.acquire', ...seat, durationMs: 600_000 })
+          .catch(({ code }: RefusedError) => {
+            if (isShortage(code)) lacking.push(seat)
+            else if (code !== 'overMax') t.fail(`refused with ${code}`)
+          })
+      }
+      return lacking
+    }
+    const release = (some: Seats) =>
+      Promise.all(some.map((seat) => session.request({ op: 'seat.release', ...seat })))
+    await buy([6, 6])
+    await lackingOf(seats.slice(0, 6))
+    const quantities = [random.integer(0, 3), random.integer(1, 3)]
+    await buy(quantities)
+    const company = (value: string) => ({ type: 'company', value }) as const
+    await setRules(session, [
+      {
+        kind: 'reserve',
+        product: random.pick(ids),
+        subject: company(random.pick(['01', '03'])),
+        amount: random.integer(0, 3),
+      },
+      { kind: 'max', product: random.pick(ids), subject: company('02'), amount: random.integer(2, 6) },
+    ])
+    const refused = await lackingOf(seats.slice(6))
+    const { wanted = [] } = (await look()).shortages!
+    const stillLacking = async (spared?: number) => {
+      await buy(
+        ids.map(
+          (id, at) =>
+            quantities[at]! +
+            (wanted.find(({ product }) => product === id)?.units ?? 0) -
+            Number(id === spared),
+        ),
+      )
+      const { length } = await lackingOf(refused)
+      await release(refused)
+      return length
+    }
+    t.equal(await stillLacking(), 0, `seed ${seed}: ${refused.length} refused`)
+    for (const { product } of wanted)
+      t.not(await stillLacking(product), 0, `seed ${seed}: one fewer of ${product}`)
+    await release(seats)
+    await session.close()
+  }
+})
+
+await t.test('the question of a refused user reaches the program of the longest holder', async (t) => {
+  await installOnly([light(2)])
+  const session = await openAfresh()
+  const gateway = await openGateway({
+    listen: '127.0.0.1:0',
+    cluster: { nodes: cluster.addresses },
+    ...monitorOptions(),
+  })
+  const stop = new AbortController()
+  t.teardown(async () => {
+    stop.abort()
+    await Promise.all([gateway.close(), session.close()])
+  })
+  for (const user of ['ana', 'bia']) await session.owner(`thread-${user}`).license(11, { user })
+  const { ticket } = (await refusalOf(session.owner('caio').license(11, { user: 'caio' }))).detail
+  const events = await fetch(`${gateway.url}/v1/events?kinds=license.message,license.asked&namespace=erp`, {
+    signal: stop.signal,
+  })
+  const ask = async () => {
+    const body = JSON.stringify({ ticket, language: 'en' })
+    const headers = { 'content-type': 'application/json' }
+    return (await fetch(`${gateway.url}/v1/monitor/ticket/ask`, { method: 'POST', headers, body })).json()
+  }
+  t.strictSame([await ask(), await ask()], [{ isAsked: true }, { isAsked: false }], 'once in five minutes')
+  let heard = ''
+  for await (const text of events.body!.pipeThrough(new TextDecoderStream())) {
+    heard += text
+    if (/^data: .*license\.asked.*\n/m.test(heard)) break
+  }
+  const { kind, session: id, owner, reason } = JSON.parse(/^data: (.*license\.asked.*)$/m.exec(heard)![1]!)
+  t.strictSame([kind, id, owner, reason], ['license.asked', session.id, 'thread-ana', ticketEn.asks])
+})

@@ -91,7 +91,12 @@ function CauseCard({ card }: { card: Card }) {
                 overview.stops,
                 isOutage
                   ? stopped.join(', ') || overview.someServers
-                  : level === 'info' || topic === 'locks' || finding.isPast || stopped.length > 0
+                  : level === 'info' ||
+                      topic === 'locks' ||
+                      code === 'productOver' ||
+                      code === 'productDropped' ||
+                      finding.isPast ||
+                      stopped.length > 0
                     ? ''
                     : overview.nothingYet,
               ],

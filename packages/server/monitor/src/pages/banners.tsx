@@ -1,12 +1,19 @@
+import { describe } from '@tranca/health/texts'
 import { Notice, useSeconds } from '@tranca/web'
-import { to, useMonitor } from './context.ts'
+import { oldestListMs, to, useMonitor } from './context.ts'
+import { styleOf } from './finding-style.ts'
 
-/** What every page says while the cluster or the monitor does not answer as usual. */
-export function Banners() {
+/**
+ * What every page says while the cluster or the monitor does not answer as usual, or a product is over its limit.
+ *
+ * @param props `hasCards`: the page shows each finding itself
+ */
+export function Banners({ hasCards = false }: { hasCards?: boolean }) {
   const { texts, me } = useMonitor()
   return (
     <>
       <WithoutLeader />
+      {!hasCards && <OverLimit />}
       {me.namespaces && <p class="small quiet">{texts.ofTenant(me.namespaces.join(', '))}</p>}
       {me.isProvisional && (
         <Notice title={texts.noLeader.onlyLook}>
@@ -14,6 +21,19 @@ export function Banners() {
         </Notice>
       )}
     </>
+  )
+}
+
+function OverLimit() {
+  const { format, now } = useMonitor()
+  const [first, ...others] = (now?.attention ?? [])
+    .filter(({ code }) => code === 'productOver' || code === 'productDropped')
+    .map((finding) => `${describe(finding, styleOf(format, finding)).title}.`)
+  if (first === undefined) return null
+  return (
+    <Notice tone="warn" title={first}>
+      {others.length > 0 && <p>{others.join(' ')}</p>}
+    </Notice>
   )
 }
 
@@ -54,7 +74,8 @@ function WithoutLeader() {
     >
       <p>
         {now.sessionsMayLive ? noLeader.sessionsLive : noLeader.sessionsLost}{' '}
-        {now.licensesMs !== undefined && noLeader.text(format.time(now.licensesMs, true))}
+        {now.licensesMs !== undefined &&
+          noLeader.text(format.moment(Math.min(now.licensesMs, oldestListMs()), now.atMs, true))}
       </p>
       {voters.length > 0 && alive < needed && <p class="strong">{noLeader.quorum(alive, needed)}</p>}
     </Notice>

@@ -54,7 +54,9 @@ export function ConnectionsPage({ query }: PageProps) {
               <span class="hide-small">{words.idleLeft(format.duration(idleLeftMs))}</span>
             ) : (
               renewedMs !== undefined && (
-                <span class="hide-small">{words.lastActive(format.ago(nowMs() - renewedMs))}</span>
+                <span class="hide-small" title={format.exact(renewedMs)}>
+                  {words.lastActive(format.ago(nowMs() - renewedMs))}
+                </span>
               )
             )
           }
@@ -67,7 +69,9 @@ export function ConnectionsPage({ query }: PageProps) {
       sorted: true,
       filter: 'text',
       cell: ({ company, branch, group }) => (
-        <Two first={company} second={branch ? words.branch(branch) : group && words.group(group)} />
+        <span title={group && words.group(group)}>
+          <Two first={company} second={branch ? words.branch(branch) : group && words.group(group)} />
+        </span>
       ),
     },
     {

@@ -41,7 +41,29 @@ export function useMonitor(): Monitor {
   return monitor
 }
 
-export const server = new Server()
+/** The lists that the server has answered with old rows, by path: when they were read, and for which page. */
+const oldLists = new Map<string, { readonly atMs: number; readonly page: string }>()
+
+class MonitorServer extends Server {
+  override async ask<T>(...request: Parameters<Server['ask']>): Promise<T> {
+    const page = location.href
+    const answer = await super.ask<T>(...request)
+    const { atMs, ageMs } = (answer ?? {}) as { readonly atMs?: number; readonly ageMs?: number }
+    const [path = ''] = request[0].split('?')
+    if (atMs !== undefined && ageMs !== undefined) oldLists.set(path, { atMs, page })
+    else oldLists.delete(path)
+    return answer
+  }
+}
+
+export const server: Server = new MonitorServer()
+
+/** Returns the time at which the oldest list of this page was read, or infinity if all its lists are fresh. */
+export function oldestListMs(): number {
+  return Math.min(
+    ...[...oldLists.values()].filter(({ page }) => page === location.href).map(({ atMs }) => atMs),
+  )
+}
 
 export const to = (page: string, query: Readonly<Record<string, string | number>> = {}): string => {
   const params = new URLSearchParams(Object.entries(query).map(([name, value]) => [name, String(value)]))

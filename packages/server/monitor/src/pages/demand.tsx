@@ -11,6 +11,8 @@ export function DemandPage({ query }: PageProps) {
   const { texts, format, server } = useMonitor()
   const { nowMs } = useLive()
   const words = texts.demand
+  // Only a product that the key has dropped is listed without a limit.
+  const shareText = (sum: number, limit: number) => format.percent(sum, limit) || texts.licenses.dropped
   const columns: readonly TableColumn<Metric>[] = [
     {
       name: 'product',
@@ -39,7 +41,7 @@ export function DemandPage({ query }: PageProps) {
       title: '',
       heard: words.percent,
       look: 'meter-cell line',
-      cell: ({ sum, limit }) => <Meter used={sum} total={limit} label={format.percent(sum, limit)} />,
+      cell: ({ sum, limit }) => <Meter used={sum} total={limit || sum} label={shareText(sum, limit)} />,
     },
     {
       name: 'percent',
@@ -47,7 +49,7 @@ export function DemandPage({ query }: PageProps) {
       sorted: true,
       look: 'num',
       cell: ({ sum, limit }) => (
-        <Two first={format.percent(sum, limit)} second={words.of(format.number(sum), format.number(limit))} />
+        <Two first={shareText(sum, limit)} second={words.of(format.number(sum), format.number(limit))} />
       ),
     },
     {
@@ -84,7 +86,7 @@ export function DemandPage({ query }: PageProps) {
         fixed={{ sort: query.get('sort') ?? 'product' }}
         columns={columns}
         rowKey={({ id }) => id}
-        rowLook={({ sum, limit }) => `two ${fullness(sum, limit)}`}
+        rowLook={({ sum, limit }) => `two ${fullness(sum, limit || sum)}`}
         words={listWords(format, words)}
         foot={words.foot}
       />

@@ -10,7 +10,7 @@ export function ExportLink({ list, query }: { list: string; query: URLSearchPara
   asked.set('language', format.language)
   asked.set('zone', Intl.DateTimeFormat().resolvedOptions().timeZone)
   return (
-    <a class="button hide-narrow" href={`/v1/monitor/${list}?${asked}`} download={`${list}.csv`}>
+    <a class="button hide-narrow" href={`/v1/monitor/${list}?${asked}`} download>
       <Icon name="export" />
       {texts.table.export}
     </a>

@@ -12,7 +12,6 @@ import type { PageProps } from './page-props.ts'
 import { Report } from './report.tsx'
 
 const periods = [24, 7 * 24, 30 * 24] as const
-const rowsShown = 48
 
 /** Use over days, for the talk about the contract. */
 export function HistoryPage({ query }: PageProps) {
@@ -54,7 +53,7 @@ function Choices({ hours }: { hours?: number }) {
 }
 
 function Curved({ query }: PageProps) {
-  const { texts, format } = useMonitor()
+  const { texts } = useMonitor()
   const words = texts.history
   const hours = periods.find((one) => String(one) === query.get('hours')) ?? periods[0]
   const product = query.get('product') ?? ''
@@ -78,7 +77,7 @@ function Curved({ query }: PageProps) {
           </select>
         </label>
         <Choices hours={hours} />
-        <ExportLink list="hours" query={new URLSearchParams()} />
+        <ExportLink list="hours" query={new URLSearchParams({ hours: String(hours), product })} />
       </PageHead>
       {history === undefined && <Loading />}
       {history !== undefined &&
@@ -89,7 +88,7 @@ function Curved({ query }: PageProps) {
             <Curves history={history} isOne={product !== ''} />
             <Panel title={words.byHour}>
               <HourTable history={history} />
-              <p class="panel-foot">{words.note(format.number(Math.min(rowsShown, history.hours.length)))}</p>
+              <p class="panel-foot">{words.note}</p>
             </Panel>
           </div>
         ))}
@@ -113,7 +112,7 @@ function Curves({ history, isOne }: { history: UseHistory; isOne: boolean }) {
   const people = useMemo<readonly Line[]>(
     () => [
       { name: words.connections, values: connections },
-      { name: words.users, values: users },
+      ...(users ? [{ name: words.users, values: users }] : []),
     ],
     [connections, users, words],
   )
@@ -128,7 +127,7 @@ function Curves({ history, isOne }: { history: UseHistory; isOne: boolean }) {
           <Curve {...shared} lines={units} label={labelOf(units)} />
         </div>
       </Panel>
-      <Panel title={words.people}>
+      <Panel title={users ? words.people : words.connections}>
         <div class="panel-body">
           <Curve {...shared} lines={people} label={labelOf(people)} />
         </div>
@@ -141,14 +140,18 @@ function HourTable({ history }: { history: UseHistory }) {
   const { texts, format } = useMonitor()
   const words = texts.history
   const { hours, units, connections, users, refused } = history
-  const latest = hours.map((_, at) => at).toReversed()
+  // The page is drawn each second, and formatting the hours of a month takes long.
+  const latest = useMemo(
+    () => hours.map((atMs, at) => ({ at, name: format.moment(atMs, hours.at(-1)!) })).toReversed(),
+    [hours, format],
+  )
   return (
     <section class="table-scroll tall-less" tabIndex={0} aria-label={texts.pages.history}>
       <table class="dense">
         <thead>
           <tr>
             <th scope="col">{words.hour}</th>
-            {[words.units, words.connections, words.users, words.refused].map((title) => (
+            {[words.units, words.connections, ...(users ? [words.users] : []), words.refused].map((title) => (
               <th scope="col" class="num" key={title}>
                 {title}
               </th>
@@ -156,10 +159,10 @@ function HourTable({ history }: { history: UseHistory }) {
           </tr>
         </thead>
         <tbody>
-          {latest.slice(0, rowsShown).map((at) => (
+          {latest.map(({ at, name }) => (
             <tr key={hours[at]}>
-              <th scope="row">{format.moment(hours[at]!, hours.at(-1)!)}</th>
-              {[units, connections, users, refused].map((values, column) => (
+              <th scope="row">{name}</th>
+              {[units, connections, ...(users ? [users] : []), refused].map((values, column) => (
                 // The columns never change their order.
                 <td class="num" key={String(column)}>
                   <Count value={values[at]!} />

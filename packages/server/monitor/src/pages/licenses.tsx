@@ -1,7 +1,6 @@
 import {
   Badge,
   changeQuery,
-  fullness,
   listWords,
   Meter,
   SearchField,
@@ -24,6 +23,10 @@ export function LicensesPage({ query }: PageProps) {
   const words = texts.licenses
   const number = (value: number) => <Count value={value} />
   const units = (row: ProductUse, value: number) => (row.nature === 'enabling' ? '' : number(value))
+  const shareText = ({ isDropped, nature, fill, used, total }: ProductUse) => {
+    if (isDropped) return words.dropped
+    return nature === 'enabling' ? '' : format.percent(used, total) || (fill === 'over' ? words.over : '')
+  }
   const columns: readonly TableColumn<ProductUse>[] = [
     {
       name: 'product',
@@ -56,8 +59,8 @@ export function LicensesPage({ query }: PageProps) {
       title: words.used,
       sorted: true,
       look: 'num strong',
-      cell: ({ nature, used }) =>
-        nature === 'enabling' ? (
+      cell: ({ nature, used, isDropped }) =>
+        nature === 'enabling' && !isDropped ? (
           <Badge tone="plain" icon="ok">
             {words.enabled}
           </Badge>
@@ -72,7 +75,7 @@ export function LicensesPage({ query }: PageProps) {
       sorted: true,
       look: 'num',
       cell: (row) =>
-        row.fill === 'full' ? (
+        row.nature !== 'enabling' && (row.fill === 'full' || row.fill === 'over') ? (
           <span class="is-bad strong">{format.number(row.available)}</span>
         ) : (
           units(row, row.available)
@@ -87,10 +90,10 @@ export function LicensesPage({ query }: PageProps) {
         row.nature !== 'enabling' && (
           <Meter
             used={row.used}
-            total={row.total}
+            total={row.fill === 'over' ? row.total || row.used : row.total}
             kept={row.reserved}
             peak={row.peakToday}
-            label={format.percent(row.used, row.total)}
+            label={shareText(row)}
           />
         ),
     },
@@ -99,7 +102,8 @@ export function LicensesPage({ query }: PageProps) {
       title: words.percent,
       sorted: true,
       look: 'num skip-narrow',
-      cell: (row) => (row.nature === 'enabling' ? '' : format.percent(row.used, row.total)),
+      cell: (row) =>
+        row.fill === 'over' ? <span class="is-bad strong">{shareText(row)}</span> : shareText(row),
     },
     {
       name: 'waived',
@@ -149,7 +153,7 @@ export function LicensesPage({ query }: PageProps) {
       title: words.validUntil,
       sorted: true,
       look: 'num lowest',
-      cell: ({ validUntil }) => format.columnDay(validUntil),
+      cell: ({ validUntil, isDropped }) => (isDropped ? '' : format.columnDay(validUntil)),
     },
   ]
   const installation = query.get('installation') ?? 'production'
@@ -172,13 +176,13 @@ export function LicensesPage({ query }: PageProps) {
         fixed={{ installation, sort: query.get('sort') ?? '-percent' }}
         columns={columns}
         rowKey={({ product, installation }) => `${product}/${installation}`}
-        rowLook={({ nature, used, total }) => (nature === 'enabling' ? '' : fullness(used, total))}
+        rowLook={({ fill }) => ({ over: 'full', full: 'full', near: 'near', free: '' })[fill]}
         words={listWords(format, words)}
         dense
         foot={words.legend}
         bar={(page) => {
           const fills = page?.counts.fill ?? {}
-          const { free = 0, full = 0, near = 0, waiting = 0 } = fills
+          const { free = 0, over = 0, full = 0, near = 0, waiting = 0 } = fills
           return (
             <>
               <SearchField
@@ -194,7 +198,10 @@ export function LicensesPage({ query }: PageProps) {
                 label={words.fill}
                 chosen={query.get('fill') ?? ''}
                 segments={[
-                  { value: '', title: words.fills.all, count: free + full + near },
+                  { value: '', title: words.fills.all, count: free + over + full + near },
+                  ...(over > 0 || query.get('fill') === 'over'
+                    ? [{ value: 'over', title: words.fills.over, count: over, tone: 'bad' } as const]
+                    : []),
                   { value: 'full', title: words.fills.full, count: full, tone: 'bad' },
                   { value: 'near', title: words.fills.near, count: near, tone: 'warn' },
                   { value: 'waiting', title: words.fills.waiting, count: waiting },

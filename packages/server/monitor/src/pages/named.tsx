@@ -3,6 +3,7 @@ import { useState } from 'preact/hooks'
 import type { NamedUser } from '../server/lists/named.ts'
 import { useMonitor } from './context.ts'
 import { ExportLink } from './export-link.tsx'
+import { AfterUnassign } from './freed-unit.tsx'
 import { ImportDialog } from './import-named.tsx'
 import { useNamedProduct } from './named-product.tsx'
 import { PageHead } from './page-head.tsx'
@@ -100,7 +101,7 @@ export function NamedPage({ query }: PageProps) {
         <Dialog
           title={words.unassignTitle(asked.user)}
           sub={`${asked.product} ${asked.name}`}
-          will={[{ tone: 'warn', text: asked.grants > 0 ? words.unassignInUse : words.unassignWill }]}
+          will={[{ tone: 'warn', text: <AfterUnassign user={asked} /> }]}
           back={words.keep}
           action={words.unassign}
           danger

@@ -43,7 +43,7 @@ export function OverviewPage() {
       {isAsking && <ExplainDialog asked={{}} onClose={() => setAsking(false)} />}
       <div class="stack">
         <Verdict />
-        <Banners />
+        <Banners hasCards />
         <ShortageList shortages={now?.shortages} />
         <div class="cols-wide">
           <div class="stack">
@@ -91,6 +91,7 @@ function KeyFigures({ figures }: { figures: Figures | undefined }) {
   // The verdict also counts refusals that the list of shortages lacks, such as those for an unknown module.
   const stop = now?.verdict.licenses.reasons.find(({ code }) => code === 'everybodyRefused')
   const outside = now?.shortages && Math.max(now.shortages.people, stop?.count ?? 0)
+  const notKept = now?.keepsNoRefusals && texts.refusals.notKept.none
   const fullest = figures?.fullest
   const [most] = Object.entries(figures?.refusedBy ?? {}).toSorted(([, a], [, b]) => b - a)
   return (
@@ -100,12 +101,13 @@ function KeyFigures({ figures }: { figures: Figures | undefined }) {
         href={to('refusals')}
         value={number(outside)}
         tone={outside ? 'is-bad' : ''}
-        note={outside !== undefined && (outside === 0 ? overview.noneOutside : overview.outsideNote)}
+        note={outside === undefined ? notKept : outside === 0 ? overview.noneOutside : overview.outsideNote}
       />
       <Figure
         label={overview.fullest}
         href={to('licenses')}
         value={figures && fullest === undefined ? '–' : number(fullest?.used)}
+        tone={fullest && fullest.used > fullest.total ? 'is-warn' : ''}
         of={fullest && overview.of(format.number(fullest.total))}
         note={fullest?.name}
       />
@@ -115,10 +117,11 @@ function KeyFigures({ figures }: { figures: Figures | undefined }) {
           href={to('refusals')}
           value={number(figures?.refused)}
           note={
-            figures?.refused !== undefined &&
-            (most === undefined
-              ? overview.noneRefused
-              : overview.refusedMost(format.number(most[1]), causes[most[0]] ?? most[0]))
+            figures?.refused === undefined
+              ? notKept
+              : most === undefined
+                ? overview.noneRefused
+                : overview.refusedMost(format.number(most[1]), causes[most[0]] ?? most[0])
           }
         />
       )}
@@ -157,7 +160,9 @@ function Refusals({ figures }: { figures: Figures | undefined }) {
       title={overview.refusedBy}
       aside={all.length > 0 && <a href={to('refusals')}>{overview.seeAll}</a>}
     >
-      {figures?.refusedBy === undefined ? (
+      {now?.keepsNoRefusals ? (
+        <Empty title={texts.refusals.notKept.none}>{texts.refusals.notKept.noneHint}</Empty>
+      ) : figures?.refusedBy === undefined ? (
         <div class="panel-body">{now === undefined ? <span class="bone" /> : '–'}</div>
       ) : all.length === 0 ? (
         <Empty title={overview.noRefusals}>{overview.noRefusalsHint}</Empty>

@@ -1,6 +1,6 @@
 import { useLive, useSeconds } from '@tranca/web'
 import type { ComponentChildren } from 'preact'
-import { useMonitor } from './context.ts'
+import { oldestListMs, useMonitor } from './context.ts'
 
 /** Title of a page, how fresh its data is, and its actions. */
 export function PageHead({ title, children }: { title: string; children?: ComponentChildren }) {
@@ -18,7 +18,7 @@ function Freshness() {
   const { nowMs } = useLive()
   useSeconds()
   if (now === undefined) return null
-  const ageMs = Math.max(0, nowMs() - (now.licensesMs ?? now.atMs))
+  const ageMs = Math.max(0, nowMs() - Math.min(now.licensesMs ?? now.atMs, oldestListMs()))
   const isOld = isStale || ageMs > 5_000
   return (
     <span class="live" data-stale={isOld || undefined}>

@@ -7,7 +7,6 @@ import { ExplainDialog } from './explain.tsx'
 import { ExportLink } from './export-link.tsx'
 import { PageHead } from './page-head.tsx'
 import type { PageProps } from './page-props.ts'
-import { useRuleText } from './rule-parts.ts'
 
 /** Too few units is bad; a rule that somebody made deliberately is a warning; the rest is none of both. */
 const causeTones: Readonly<Record<string, Tone>> = {
@@ -26,24 +25,11 @@ const causeTones: Readonly<Record<string, Tone>> = {
 const segmentsMax = 5
 
 export function RefusalsPage({ query }: PageProps) {
-  const { texts, format, server } = useMonitor()
+  const { texts, format, server, now } = useMonitor()
   const { nowMs } = useLive()
   const [explained, setExplained] = useState<Refusal>()
   const words = texts.refusals
-  const ruleText = useRuleText()
   const causeOf = (cause: string) => texts.causes[cause] ?? cause
-  /** The rule says more than the holders: they had their units because of it. */
-  const circumstancesOf = ({ waitedMs = 0, rule, holders = [], attempts }: Refusal) => {
-    const decided = rule && words.rule(ruleText(rule))
-    const had = holders.length > 0 ? words.holders(holders.join(', '), holders.length >= 3) : ''
-    const all = [
-      attempts > 1 && words.tried(format.number(attempts)),
-      waitedMs >= 1_000 && words.waited(format.duration(waitedMs)),
-      decided ?? had,
-    ]
-    const text = all.filter(Boolean).join(' · ')
-    return text && <span title={text}>{text}</span>
-  }
   const columns: readonly TableColumn<Refusal>[] = [
     {
       name: 'at',
@@ -80,7 +66,7 @@ export function RefusalsPage({ query }: PageProps) {
       cell: (row) => (
         <Two
           first={<Badge tone={causeTones[row.cause] ?? 'idle'}>{causeOf(row.cause)}</Badge>}
-          second={circumstancesOf(row)}
+          second={row.circumstances && <span title={row.circumstances}>{row.circumstances}</span>}
         />
       ),
     },
@@ -152,7 +138,7 @@ export function RefusalsPage({ query }: PageProps) {
         columns={columns}
         rowKey={({ firstId }) => firstId}
         rowLook={() => 'two'}
-        words={listWords(format, words)}
+        words={listWords(format, now?.keepsNoRefusals ? { ...words, ...words.notKept } : words)}
         bar={(page) => {
           const causes = Object.entries(page?.counts.cause ?? {}).toSorted(([, a], [, b]) => b - a)
           const all = causes.reduce((sum, [, count]) => sum + count, 0)

@@ -2,8 +2,8 @@ import { limits as wireLimits } from '@tranca/protocol/limits'
 import { type Consequence, Dialog, type Page, SelectField, TextField, toast, useLive } from '@tranca/web'
 import { useEffect, useState } from 'preact/hooks'
 import type { Connection } from '../server/lists/connections.ts'
-import type { ProductUse } from '../server/lists/products.ts'
 import { useMonitor } from './context.ts'
+import { AfterRelease } from './freed-unit.tsx'
 
 const minuteMs = 60_000
 const coolDowns = [0, 5, 10, 30, 60]
@@ -24,7 +24,6 @@ export function ReleaseDialog({
   const { grant, product, unit, installation, name, sinceMs } = connection
   const user = connection.userName ?? (connection.user || connection.owner)
   const [together, setTogether] = useState<readonly Connection[]>([connection])
-  const [queued, setQueued] = useState(0)
   const [reason, setReason] = useState(suggested)
   const [isMissing, setMissing] = useState(false)
   const [minutes, setMinutes] = useState(10)
@@ -35,11 +34,6 @@ export function ReleaseDialog({
         const same = rows.filter((row) => row.unit === unit && row.installation === installation && unit > 0)
         setTogether(same.length > 0 ? same : [connection])
       },
-      () => undefined,
-    )
-    // By its key: there may be many products whose numbers begin with this one.
-    server.ask<Page<ProductUse>>(`/v1/monitor/products?size=1&keep=${product}/${installation}`).then(
-      ({ kept }) => setQueued(kept[0]?.queued ?? 0),
       () => undefined,
     )
   }, [server, connection, product, unit, installation])
@@ -56,7 +50,7 @@ export function ReleaseDialog({
           ),
         }
       : { tone: 'warn', text: connection.isSeat ? words.seatEnds : words.alone },
-    { tone: 'info', text: queued > 0 ? words.someoneWaits(queued) : words.nobodyWaits },
+    { tone: 'info', text: <AfterRelease together={together} /> },
   ]
   if (me.namespaces) will.push({ tone: 'warn', text: words.mayStayInUse })
   const release = async () => {

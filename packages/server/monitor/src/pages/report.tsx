@@ -66,8 +66,8 @@ export function Report() {
             ]}
             // Without its use, a product would seem to be useless.
             rows={((byProduct && products) ?? [])
-              .filter(({ total, product }) => total > 0 || used.has(String(product)))
-              .map(({ product, name, total }) => {
+              .filter(({ total, fill, product }) => total > 0 || fill === 'over' || used.has(String(product)))
+              .map(({ product, name, total, isDropped }) => {
                 const row = used.get(String(product))
                 const peak = row?.peak ?? 0
                 return {
@@ -76,7 +76,7 @@ export function Report() {
                     `${product} ${name}`,
                     format.number(total),
                     format.number(peak),
-                    format.percent(peak, total),
+                    isDropped ? texts.licenses.dropped : format.percent(peak, total),
                     ...counts(row),
                   ],
                 }

@@ -39,7 +39,7 @@ export function UsageBy({ query, by }: PageProps & { by: Consumer }) {
       title={words.by[by]}
       query={query}
       choices={usageChoices}
-      fixed={{ sort: query.get('sort') ?? (by === 'hour' ? '-key' : '-unitHours') }}
+      fixed={{ sort: query.get('sort') ?? '-unitHours' }}
       columns={columns}
       rowKey={({ id }) => id}
       words={listWords(format, { ...words, count: words.counts[by] })}

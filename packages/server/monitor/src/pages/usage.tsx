@@ -42,6 +42,7 @@ function UsagePage({
   asked.set('days', days)
   if (list === 'usage') asked.set('by', by)
   else asked.delete('by')
+  if (by === 'hour' && !asked.get('sort')) asked.set('sort', '-key')
   // The days are those that the vendor counts.
   const part = by !== 'day' && query.get('part') === 'homologation' ? 'homologation' : 'counted'
   if (part === 'counted') asked.delete('part')

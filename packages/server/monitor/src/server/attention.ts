@@ -36,6 +36,7 @@ const kinds: Partial<Readonly<Record<FindingCode, string>>> = {
   licenseNotValidated: 'validity',
   validationFails: 'validation',
   productFull: 'full',
+  productOver: 'full',
   productQueued: 'full',
   homologationFull: 'full',
   productNearlyFull: 'near',

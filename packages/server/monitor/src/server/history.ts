@@ -1,5 +1,5 @@
 import type { Admin } from '@tranca/client'
-import { allUsage, type Readings } from './readings.ts'
+import { allUsage, type Readings, type Usage } from './readings.ts'
 import { type LeaderChange, leaderChanges } from './recent.ts'
 
 /** Use over time, by hour, the oldest first. All lists of numbers have one for each hour. */
@@ -13,10 +13,11 @@ export interface UseHistory {
     readonly peak: readonly number[]
     readonly average: readonly number[]
   }[]
-  /** Over all products. */
+  /** Of the product, if exactly one was asked for. Else over all products. */
   readonly units: readonly number[]
   readonly connections: readonly number[]
-  readonly users: readonly number[]
+  /** Absent for one product: the usage log counts users only over all products. */
+  readonly users?: readonly number[]
   readonly refused: readonly number[]
   /** All products that can be asked for. */
   readonly products: readonly { readonly product: number; readonly name: string }[]
@@ -25,7 +26,7 @@ export interface UseHistory {
 }
 
 interface Hour {
-  readonly products: ReadonlyMap<number, { readonly peak: number; readonly unitMs: number }>
+  readonly products: ReadonlyMap<number, Pick<Usage, 'peak' | 'unitMs' | 'peakConnections' | 'denied'>>
   readonly units: number
   readonly connections: number
   readonly users: number
@@ -43,6 +44,24 @@ function firstShown(hours: readonly Hour[]): number {
     ({ units, connections, refused }) => units > 0 || connections > 0 || refused > 0,
   )
   return first < 0 ? 0 : Math.max(0, Math.min(first - 1, hours.length - hoursMin))
+}
+
+function totalsOf(hours: readonly Hour[]) {
+  return {
+    units: hours.map(({ units }) => units),
+    connections: hours.map(({ connections }) => connections),
+    users: hours.map(({ users }) => users),
+    refused: hours.map(({ refused }) => refused),
+  }
+}
+
+function totalsOfProduct(hours: readonly Hour[], product: number) {
+  const own = hours.map(({ products }) => products.get(product))
+  return {
+    units: own.map((one) => one?.peak ?? 0),
+    connections: own.map((one) => one?.peakConnections ?? 0),
+    refused: own.map((one) => one?.denied ?? 0),
+  }
 }
 
 /** Reads each past hour once: its use does not change any more. */
@@ -92,10 +111,7 @@ export class HistoryReader {
         peak: all.map(({ products }) => products.get(product)?.peak ?? 0),
         average: all.map(({ products }) => (products.get(product)?.unitMs ?? 0) / hourMs),
       })),
-      units: all.map(({ units }) => units),
-      connections: all.map(({ connections }) => connections),
-      users: all.map(({ users }) => users),
-      refused: all.map(({ refused }) => refused),
+      ...(wanted.length === 1 ? totalsOfProduct(all, wanted[0]!) : totalsOf(all)),
       products: [...known].map(([product, name]) => ({ product, name })),
       leaders: await leaderChanges(admin, this.#readings, times[0]!),
     }
@@ -125,7 +141,12 @@ export class HistoryReader {
       this.#readings.isTenant ? [] : ask('user'),
     ])
     const hour: Hour = {
-      products: new Map(products.map(({ key, peak, unitMs }) => [Number(key), { peak, unitMs }])),
+      products: new Map(
+        products.map(({ key, peak, unitMs, peakConnections, denied }) => [
+          Number(key),
+          { peak, unitMs, peakConnections, denied },
+        ]),
+      ),
       units: total?.peak ?? 0,
       connections: total?.peakConnections ?? 0,
       users: users.length,

@@ -6,8 +6,10 @@ import type { Language } from '@tranca/web'
 import {
   type Asked,
   csvOf,
+  Format,
   type Listing,
   ListingError,
+  listingLimits,
   type Page,
   pageOf,
   readAsked,
@@ -15,15 +17,19 @@ import {
   sendCsv,
   takeExport,
 } from '@tranca/web/server'
-import { csvWordsOf } from './csv.ts'
+import { exportTitles } from '../texts/export-titles.ts'
+import { textsOf } from '../texts/index.ts'
 import { withPageProblems } from './numbers/problems.ts'
 import type { Aged } from './reading.ts'
+import type { Sheet, SheetWords } from './sheets.ts'
 
 /** What a list is asked for, besides filters, sort and page. */
 export interface Wish<Choice extends string> {
   readonly language: Language
   /** The filter of this name; '' without one. */
   readonly namespace: string
+  /** The filter of this name; '' without one. */
+  readonly product: string
   readonly choices: Readonly<Record<Choice, string>>
   /** `from` and `to` of the address, for a list that has a range. */
   readonly range: { readonly fromMs?: number | undefined; readonly toMs?: number | undefined }
@@ -43,6 +49,10 @@ export interface List<Row, Choice extends string> {
   /** Parameters of the address that `read` needs, with their values. The first one is the default. */
   readonly choices?: Readonly<Record<Choice, readonly string[]>>
   readonly hasRange?: true
+  /** The columns of the export. A list that no page shows has none, and exports the columns of `listing`. */
+  readonly sheet?: (words: SheetWords, wish: Wish<Choice>, admin: Admin) => Sheet<Row> | Promise<Sheet<Row>>
+  /** The name of the exported file, without its extension. Default: `name`. */
+  readonly fileName?: string
 }
 
 /** An export of older rows reads them again. A page of older rows says how old they are. */
@@ -85,8 +95,9 @@ function listRoute<Row, Choice extends string>(list: List<Row, Choice>, renew: (
       const asked = checked(() => readAsked(query, listing))
       const quick = isCsv ? undefined : await list.quick?.(admin, asked)
       if (quick !== undefined) return visit.send(200, { ...quick.value, ...ageOf(quick) })
-      const get = () =>
-        read(admin, { language, choices, range, zone, namespace: asked.filters.get('namespace') ?? '' })
+      const { namespace = '', product = '' } = Object.fromEntries(asked.filters)
+      const wish = { language, choices, range, zone, namespace, product }
+      const get = () => read(admin, wish)
       const found = await get()
       if (!isCsv) {
         const page = pageOf(found.value, listing, asked)
@@ -100,10 +111,29 @@ function listRoute<Row, Choice extends string>(list: List<Row, Choice>, renew: (
         renew()
         return get()
       })
-      const options = { ...csvWordsOf(name, language), zone }
-      sendCsv(visit.response, name, csvOf(select(value, listing, asked), listing, options))
+      const words = {
+        texts: textsOf(language),
+        titles: exportTitles[language],
+        format: new Format(language, zone),
+      }
+      const columns = (await list.sheet?.(words, wish, admin)) ?? listing.columns
+      const rows = await withDetail(list, admin, select(value, listing, asked))
+      sendCsv(visit.response, list.fileName ?? name, csvOf(rows, { columns }, { language, zone }))
     },
   }
+}
+
+/** Adds the detail to the rows of an export, one page at a time. */
+async function withDetail<Row>(
+  { detail }: Pick<List<Row, never>, 'detail'>,
+  admin: Admin,
+  rows: readonly Row[],
+): Promise<readonly Row[]> {
+  if (detail === undefined) return rows
+  const all: Row[] = []
+  for (let at = 0; at < rows.length; at += listingLimits.size)
+    all.push(...(await detail(admin, rows.slice(at, at + listingLimits.size))))
+  return all
 }
 
 /** Milliseconds since 1970. */

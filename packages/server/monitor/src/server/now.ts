@@ -13,7 +13,7 @@ import {
   slowMembers,
   votersOf,
 } from '@tranca/health/internal'
-import { isCounted, totalUseOf } from '@tranca/license-key/internal'
+import { isCounted, isOverLimit, totalUseOf } from '@tranca/license-key/internal'
 import type { MemberGroup } from '../api/places.ts'
 import {
   type Attention,
@@ -24,6 +24,7 @@ import {
   type Translate,
 } from './attention.ts'
 import { areAllLate } from './late-members.ts'
+import { shareOf } from './lists/products.ts'
 import { placesOf } from './places.ts'
 import type { Aged, Reading } from './reading.ts'
 import type { Product, Readings } from './readings.ts'
@@ -95,6 +96,8 @@ export interface Now extends Assessment {
   readonly figures: Figures | undefined
   /** Who cannot work. Undefined: not known. */
   readonly shortages: Shortages | undefined
+  /** True if the policy keeps no refusals, so that nobody knows who was refused. */
+  readonly keepsNoRefusals: boolean
   /** For the menu: counters of sequences, and gaps that are still to be declared. Undefined: not known. */
   readonly numbering: { readonly counters: number | undefined; readonly gapsDue: number | undefined }
   readonly attention: readonly Attention[]
@@ -206,6 +209,7 @@ export class Watch {
     const known = <T>(aged: Aged<T> | undefined) =>
       aged?.isOutdated && this.#lost === undefined ? undefined : aged?.value
     const counted = known(licenses)?.products
+    const keepsNoRefusals = today?.value.keepsNothing === true
     // They are read at different times, and "nobody was refused" must not stand beside refused people.
     const isBehind = refused?.value.refused === 0 && (known(shortages)?.people ?? 0) > 0
     const answers = new Map(
@@ -232,8 +236,12 @@ export class Watch {
       places: placesOf(members, shown),
       counts: (leading ?? best) && countsOf((leading ?? best)!),
       validity: licenses?.value.validity,
-      figures: counted && { ...figuresOf(counted, today?.value), ...(!isBehind && known(refused)) },
-      shortages: known(shortages),
+      figures: counted && {
+        ...figuresOf(counted, today?.value),
+        ...(!isBehind && !keepsNoRefusals && known(refused)),
+      },
+      shortages: keepsNoRefusals ? undefined : known(shortages),
+      keepsNoRefusals,
       numbering: { counters: numbering && counters, gapsDue: numbering?.gapsDue?.count },
       attention,
       cards: cardsOf(attention),
@@ -306,8 +314,8 @@ function figuresOf(
   const sum = (of: (product: Product) => number) => counted.reduce((total, product) => total + of(product), 0)
   const peak = today?.hours.toSorted((a, b) => b.peak - a.peak)[0]
   const [fullest] = counted
-    .filter(({ total }) => total > 0)
-    .toSorted((a, b) => b.used / b.total - a.used / a.total || b.total - a.total)
+    .filter((product) => product.total > 0 || isOverLimit(product))
+    .toSorted((a, b) => shareOf(b) - shareOf(a) || b.total - a.total)
   const { units: used, connections } = totalUseOf(all)
   return {
     used,

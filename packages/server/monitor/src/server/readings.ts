@@ -64,7 +64,9 @@ export class Readings {
         this.licenses.get(admin),
       ])
       const { products, validity } = licenses.value
-      const contract = { key: key.value, products, undistributed: validity.undistributed }
+      const { missing = [] } =
+        denials.length === 0 ? {} : await admin.request({ op: 'license.denials', limit: 1, missing: true })
+      const contract = { key: key.value, products, missing, undistributed: validity.undistributed }
       return shortagesOf((request) => admin.request({ op: 'license.explain', ...request }), denials, contract)
     },
     { freshMs: 2_000 },
@@ -100,7 +102,9 @@ export class Readings {
   readonly metrics = new Reading(async (admin) => {
     const { value } = await this.licenses.get(admin)
     const all: Metric[] = []
-    for (const one of value.products.filter(({ nature, total }) => nature === 'onDemand' && total > 0)) {
+    for (const one of value.products.filter(
+      ({ nature, total, isDropped }) => nature === 'onDemand' && (total > 0 || isDropped),
+    )) {
       const { product, installation } = one
       const { metrics } = await admin.request({ op: 'license.metrics', product, installation })
       // Other installations have the same limit, and mostly no values.
@@ -193,9 +197,9 @@ export class Readings {
     const fromMs = startOfDay(Date.now(), value.utcOffsetMinutes)
     const [products, hours] = await Promise.all([
       allUsage(admin, fromMs, fromMs + dayMs, 'product'),
-      allUsage(admin, fromMs, fromMs + dayMs, 'hour'),
+      usageOfPart(admin, { fromMs, toMs: fromMs + dayMs, by: 'hour', part: 'counted' }),
     ])
-    return { fromMs, products, hours }
+    return { fromMs, products, hours: hours.rows, keepsNothing: hours.keepsNothing }
   }
 }
 
@@ -255,6 +259,8 @@ export async function allUsage(
 
 export interface PartUsage {
   readonly rows: readonly Usage[]
+  /** True if the policy says to keep neither use nor refusals. */
+  readonly keepsNothing: boolean
   /** Whether a grant or a pool belongs to this part. */
   readonly covers: (one: Pick<Product, 'installation'>) => boolean
 }
@@ -266,10 +272,11 @@ async function usageOfPart(
 ): Promise<PartUsage> {
   const {
     rows,
-    last: { installations },
+    last: { installations, usageDays },
   } = await collect(admin, { op: 'license.usage', ...query }, 'rows')
   return {
     rows: rows.map((row) => ({ ...row, denied: row.refusedUsers ?? row.denied })),
+    keepsNothing: usageDays === 0,
     covers: ({ installation }) => installations!.includes(installation),
   }
 }

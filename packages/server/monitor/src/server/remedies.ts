@@ -1,4 +1,5 @@
 import type { ExtraRoute } from '@tranca/gateway'
+import { hasRoomAfter } from '@tranca/license-key/internal'
 import { expect } from '@tranca/messages'
 import { wrongField } from './list-route.ts'
 import { type Connection, connectionsOf } from './lists/connections.ts'
@@ -63,15 +64,16 @@ const activeMs = ({ renewedMs, sinceMs }: Connection): number => renewedMs ?? si
 /** A unit is as active as the most active connection that shares it. */
 function idleHolders(connections: readonly Connection[], pools: readonly Product[]): readonly Connection[] {
   // A named unit stays with its user after a release, and a lease is that of a whole server.
-  const freed = new Set(
-    pools.flatMap(({ product, installation, nature }) =>
-      nature === 'named' ? [] : [`${product} ${installation}`],
-    ),
+  const freed = new Map(
+    pools
+      .filter(({ nature }) => nature !== 'named')
+      .map((one) => [`${one.product} ${one.installation}`, one]),
   )
   const units = new Map<string, Connection>()
   for (const one of connections) {
     const pool = `${one.product} ${one.installation}`
     if (one.status === 'query' || one.taken !== undefined || !freed.has(pool)) continue
+    if (!hasRoomAfter(freed.get(pool)!, Math.max(1, one.units))) continue
     const unit = `${pool} ${one.unit}`
     const known = units.get(unit)
     if (known === undefined || activeMs(one) > activeMs(known)) units.set(unit, one)

@@ -40,6 +40,7 @@ import { Readings, type UsageBy } from './readings.ts'
 import { Recent } from './recent.ts'
 import { remediesRoute } from './remedies.ts'
 import { RuleHistory } from './rule-origins.ts'
+import * as sheets from './sheets.ts'
 import { Tickets } from './tickets.ts'
 import { withWaiters } from './waiters.ts'
 import { wordings } from './wordings.ts'
@@ -114,7 +115,7 @@ function cacheOf(readings: Readings, options: MonitorOptions) {
     },
     remediesRoute(readings, options.vendorUrl),
     ownSiteRoute(readings),
-    ...numbersRoutes(readings),
+    ...numbersRoutes(readings, watch),
     ...lists(readings, history, options),
   ]
   const changed = () => {
@@ -209,6 +210,7 @@ function lists(
       name: 'connections',
       scope: 'namespace',
       listing: connections,
+      sheet: sheets.connectionSheet,
       quick: (admin, asked) => latestConnections(readings, admin, asked),
       read: async (admin) => {
         const [grants, key] = await Promise.all([readings.grants.get(admin), readings.key.get(admin)])
@@ -219,6 +221,7 @@ function lists(
       name: 'products',
       scope: 'namespace',
       listing: products,
+      sheet: sheets.productSheet,
       read: async (admin) => {
         const [licenses, today, peaks, homologation] = await Promise.all([
           readings.licenses.get(admin),
@@ -236,8 +239,13 @@ function lists(
       name: 'hours',
       scope: 'cluster',
       listing: hours,
-      read: async (admin) => ({
-        value: hoursOf(await history.read(admin, hoursMax, [])),
+      sheet: (words, { product }) => sheets.hourSheet(words, product === ''),
+      choices: { hours: [String(hoursMax), '24', '168', '720'] },
+      read: async (admin, { choices, product }) => ({
+        value: hoursOf(
+          await history.read(admin, Number(choices.hours), product ? [Number(product)] : []),
+          product,
+        ),
         atMs: Date.now(),
       }),
     }),
@@ -245,6 +253,7 @@ function lists(
       name: 'refusals',
       scope: 'namespace',
       listing: refusals,
+      sheet: sheets.refusalSheet,
       read: async (admin, { language }) => {
         const [denials, key, licenses] = await Promise.all([
           readings.denials.get(admin),
@@ -261,6 +270,7 @@ function lists(
       name: 'usage',
       scope: 'namespace',
       listing: usage,
+      sheet: (words, { choices }) => sheets.usageSheet(words, choices.by as UsageBy),
       choices: { days: periods, by: ['company', 'user', 'product', 'feature', 'hour'], part: parts },
       read: async (admin, { choices: { days, by, part } }) => {
         const [{ value, atMs }, grants] = await Promise.all([
@@ -274,6 +284,7 @@ function lists(
       name: 'companies',
       scope: 'cluster',
       listing: companies,
+      sheet: sheets.companySheet,
       choices: { days: periods, part: parts },
       read: async (admin, { choices: { days, part } }) => {
         const [{ value, atMs }, grants] = await Promise.all([
@@ -287,6 +298,7 @@ function lists(
       name: 'usage-days',
       scope: 'public',
       listing: usageDays,
+      sheet: sheets.usageDaySheet,
       choices: { days: periods },
       read: async (admin, { choices: { days } }) => {
         const { value, atMs } = await readings.usageDays.get(admin, days)
@@ -297,30 +309,35 @@ function lists(
       name: 'named',
       scope: 'namespace',
       listing: named,
+      sheet: sheets.namedSheet,
       read: (admin) => readings.named.get(admin),
     }),
     listRoute({
       name: 'sessions',
       scope: 'namespace',
       listing: sessions,
+      sheet: sheets.sessionSheet,
       read: (admin) => readings.sessions.get(admin),
     }),
     listRoute({
       name: 'sites',
       scope: 'namespace',
       listing: sites,
+      sheet: sheets.siteSheet,
       read: (admin) => readings.sites.get(admin),
     }),
     listRoute({
       name: 'metrics',
       scope: 'namespace',
       listing: metrics,
+      sheet: sheets.metricSheet,
       read: (admin) => readings.metrics.get(admin),
     }),
     listRoute({
       name: 'database',
       scope: 'namespace',
       listing: database,
+      sheet: sheets.databaseSheet,
       read: async (admin) => {
         const [grants, licenses] = await Promise.all([
           readings.grants.get(admin),
@@ -342,6 +359,7 @@ function lists(
       name: 'holdings',
       scope: 'namespace',
       listing: holdings,
+      sheet: sheets.holdingSheet,
       detail: withWaiters,
       read: async (admin, { namespace }) => {
         const [all, queues] = await Promise.all([
@@ -383,6 +401,8 @@ function lists(
       name: 'timeline',
       scope: 'namespace',
       listing: timeline,
+      sheet: (words, { choices: { show } }) =>
+        sheets.timelineSheet(words, show === 'all' || show === 'faults'),
       choices: { show: ['all', 'faults', 'incidents', 'recent'] },
       hasRange: true,
       read: async (admin, wish) => {

@@ -20,8 +20,6 @@ export interface Shortage extends Supply {
   readonly names: readonly string[]
   /** The products of the list that have too few units; a unit of any of them helps. */
   readonly products: readonly number[]
-  /** The units that would let everybody in who lacks the product of the first module. `wanted` has all products. */
-  readonly missing?: { readonly product: number; readonly name: string; readonly units: number }
   /** The latest request. */
   readonly request: ExplainRequest
 }
@@ -79,21 +77,23 @@ type Part = Omit<Shortage, keyof Supply | 'modules' | 'people' | 'names'> & {
 interface Contract {
   readonly key: KeyNames
   readonly products: readonly Product[]
+  /** The additional units that the cluster has found to let the refused users in. */
+  readonly missing: NonNullable<ResultOf<'license.denials'>['missing']>
   readonly undistributed?: Undistributed | undefined
 }
 
 /**
- * Who was refused and would be refused again, as `tranca doctor` counts them.
+ * Who was refused, has not got in since, and would be refused again, as `tranca doctor` counts them.
  *
  * @param denials the recent ones, the latest first
  */
 export async function shortagesOf(
   ask: Ask,
   denials: readonly Denial[],
-  { key, products, undistributed = [] }: Contract,
+  { key, products, missing, undistributed = [] }: Contract,
 ): Promise<Shortages> {
   const natures = naturesOf(products)
-  const attempts = lastAttempts(denials)
+  const attempts = lastAttempts(denials.filter(({ isServed }) => !isServed))
   const explained = await explainAll(ask, attempts)
   const unchecked = attempts.length - explained.length
   const outside = explained.filter(({ now }) => now.would !== 'grant')
@@ -103,7 +103,6 @@ export async function shortagesOf(
     .map(([id, group]): Part => {
       const latest = group[0]!
       const { denial, now } = latest
-      const missing = missingFor(latest, outside, natures)
       return {
         id,
         what: wantedName(denial, key) || now.tried[0]?.name || String(denial.product),
@@ -111,13 +110,13 @@ export async function shortagesOf(
         cause: causeOf(latest),
         cases: group,
         products: shortProducts(latest, natures).map(({ product }) => product),
-        ...(missing && { missing }),
         request: requestOf(denial),
       }
     })
   const people = new Set(outside.map(({ denial }) => whoOf(denial))).size
   const helping = undistributed.filter(({ product }) => parts.some((part) => part.products.includes(product)))
   const wanted = wantedBy(
+    missing,
     parts.filter((part) => !helping.some(({ product }) => part.products.includes(product))),
   )
   const rows = sharingProducts(parts)
@@ -173,18 +172,21 @@ function rowOf(same: readonly Part[], natures: Natures): Shortage {
   }
 }
 
-/** Homologation has its own units, and nobody buys more for it. */
-function wantedBy(rows: readonly Part[]): readonly WantedUnits[] {
-  const buying = rows.filter(({ missing, installation }) => missing && installation !== 'homologation')
-  return [...groupBy(buying, ({ missing }) => String(missing!.product)).values()].map((same) => {
-    // Each row has the units that its whole installation type lacks.
-    const byType = [...groupBy(same, ({ installation }) => installation).values()]
-    const units = byType.map((own) => Math.max(...own.map(({ missing }) => missing!.units)))
+/** The vendor sells units of a product, so those for production and for development add up. */
+function wantedBy(missing: Contract['missing'], parts: readonly Part[]): readonly WantedUnits[] {
+  return [...groupBy(missing, ({ product }) => String(product)).values()].flatMap((pools) => {
+    const { product, name, installation } = pools[0]!
+    const same = parts.filter(
+      (part) =>
+        part.products.includes(product) && pools.some((one) => one.installation === part.installation),
+    )
+    if (same.length === 0) return []
     const modules = [...new Set(same.map(({ what }) => what))]
     return {
-      ...same[0]!.missing!,
-      units: units.reduce((sum, one) => sum + one, 0),
-      installation: same[0]!.installation,
+      product,
+      name,
+      installation,
+      units: pools.reduce((sum, { units }) => sum + units, 0),
       products: [...new Set(same.flatMap(({ products }) => products))],
       modules:
         modules.length > rowsMax ? [...modules.slice(0, rowsMax), `+${modules.length - rowsMax}`] : modules,
@@ -215,8 +217,6 @@ async function explainAll(ask: Ask, denials: readonly Denial[]): Promise<readonl
 
 const causeOf = ({ now }: Case): string => now.cause
 
-const unitsOf = (cases: readonly Case[]): number => cases.reduce((sum, { denial }) => sum + denial.units, 0)
-
 /** The products of which more units would help, in the order of the list. */
 function shortProducts(one: Case, natures: Natures): Explained['tried'] {
   const cause = causeOf(one)
@@ -226,31 +226,6 @@ function shortProducts(one: Case, natures: Natures): Explained['tried'] {
     ({ product, outcome }) =>
       isCounted(natures.get(product)) && (isShortage(outcome) || outcome === 'free' || outcome === 'reused'),
   )
-}
-
-/** A named unit stays with one person, so it is asked for only if the list has nothing else. */
-function productToBuy(one: Case, natures: Natures): Explained['tried'][number] | undefined {
-  const short = shortProducts(one, natures)
-  return short.find(({ product }) => natures.get(product) !== 'named') ?? short[0]
-}
-
-/** A user needs one unit for all modules of a business group. */
-function missingFor(latest: Case, outside: readonly Case[], natures: Natures): Shortage['missing'] {
-  const wanted = productToBuy(latest, natures)
-  // These units are in the contract already.
-  if (wanted === undefined || causeOf(latest) === 'notDistributed') return undefined
-  const lacking = outside.filter(
-    (one) =>
-      one.denial.installation === latest.denial.installation &&
-      productToBuy(one, natures)?.product === wanted.product,
-  )
-  const consumers = groupBy(lacking, ({ denial }) => JSON.stringify([whoOf(denial), denial.group]))
-  const needed = unitsOf([...consumers.values()].map(([last]) => last!))
-  const isReserved = causeOf(latest) === 'reservedForOthers'
-  // The units of one request come from one product, so the rests of the other products do not help.
-  const own = Math.max(0, wanted.total + wanted.overdraft - wanted.used)
-  const free = isReserved ? 0 : own
-  return { product: wanted.product, name: wanted.name, units: Math.max(1, needed - free) }
 }
 
 function groupBy<T>(all: readonly T[], keyOf: (one: T) => string): ReadonlyMap<string, readonly T[]> {

@@ -1,6 +1,7 @@
 import { type Admin, TrancaError } from '@tranca/client'
 import type { Caller } from '@tranca/gateway'
 import { AttemptCounters } from '@tranca/http'
+import { isOverLimit } from '@tranca/license-key/internal'
 import { type Explained, explainAgain, requestOf } from './explain-again.ts'
 import type { Denial, Readings } from './readings.ts'
 import { naturesOf, supplyOf, wantedName, whoOf } from './supply.ts'
@@ -92,7 +93,9 @@ export class Tickets {
       holders: named.map(({ user, owner, sinceMs }) => ({ name: firstName(user || owner), sinceMs })),
       mayAsk:
         now.would !== 'grant' &&
-        holders.some(({ session }) => !ofSeats.has(session)) &&
+        holders.some(
+          ({ session, product }) => !ofSeats.has(session) && productsToFree(now.tried).has(product),
+        ) &&
         !this.#wasAsked(denial.ticket!),
       more: shown === 'nothing' ? 0 : Math.max(0, used - named.length),
       helpDesk: policy.value.helpDesk,
@@ -114,7 +117,7 @@ export class Tickets {
     const denial = await this.#find(caller.admin, ticket, from)
     if (this.#wasAsked(denial.ticket!)) return false
     const { tried } = await answerNow(caller.admin, denial)
-    const products = new Set(tried.map(({ product }) => product))
+    const products = productsToFree(tried)
     const { value } = await this.#readings.grants.get(caller.admin)
     const namespace = await this.#namespaceOf(caller.admin, denial)
     const [holder] = value
@@ -176,6 +179,12 @@ export class Tickets {
     }
     return denial
   }
+}
+
+/** Returns the products in which one holder who leaves can make room. That is not so above a product's limit. */
+function productsToFree(tried: Explained['tried']): ReadonlySet<number> {
+  const open = tried.filter((one) => one.outcome !== 'notInContract' && !isOverLimit(one))
+  return new Set(open.map(({ product }) => product))
 }
 
 function answerNow(admin: Admin, denial: Denial): Promise<Explained> {

@@ -248,7 +248,7 @@ export const en: Texts = {
   },
   licenses: {
     find: 'Product or number',
-    fills: { all: 'All', full: '100%', near: '90–99%', waiting: 'Waiting' },
+    fills: { all: 'All', over: 'Over the limit', full: '100%', near: '90–99%', waiting: 'Waiting' },
     fill: 'Use',
     installation: 'Installation',
     number: 'No.',
@@ -268,6 +268,8 @@ export const en: Texts = {
     peakOf: (connections) => `Peak of connections: ${connections}`,
     validUntil: 'Valid until',
     enabled: 'enabled',
+    over: 'over the limit',
+    dropped: 'not in the key',
     legend: 'Bar: in use; gray: reserved; tick: peak of today. Amber from 90%, red at 100%.',
     none: 'No products',
     noneHint:
@@ -290,7 +292,6 @@ export const en: Texts = {
     thread: (thread) => `thread ${thread}`,
     session: (session) => `session ${session}`,
     since: 'Since',
-    idle: 'Idle time left',
     idleLeft: (duration) => `idle, ends in ${duration}`,
     statuses: { inUse: 'in use', waived: 'waived', query: 'query' },
     userHint: 'name or login',
@@ -308,6 +309,11 @@ export const en: Texts = {
       `${count} ${plural(count, 'request waits', 'requests wait')} for this license: the first one gets it.`,
     mayStayInUse: 'But if a user of the same name works in another namespace, the unit stays in use.',
     staysInUse: 'The unit is not free: a user of the same name has it in another namespace.',
+    staysOver: (used, total) =>
+      `No unit becomes free, and nobody else gets in: ${used} of ${total} will still be in use.`,
+    staysNamed:
+      'No unit becomes free: it is a named unit. To give it to somebody else, use the page Named users.',
+    hasNoUnit: 'This connection takes no unit, so none becomes free.',
     nobodyWaits: 'Nobody waits for this license: the unit becomes free.',
     reason: 'Reason',
     reasonMissing: 'Write the reason: it is recorded with your name.',
@@ -339,11 +345,14 @@ export const en: Texts = {
     others: 'others',
     explain: 'Explain',
     feature: 'feature',
-    attempts: 'Attempts',
     tried: (count) => `${count} attempts`,
     waited: (time) => `waited ${time}`,
     rule: ({ kind, subject, amount }) => `rule: ${kind} ${amount} (${subject})`.replace('  ', ' '),
     holders: (users, isCut) => `in use by ${users}${isCut ? ' (the first three)' : ''}`,
+    notKept: {
+      none: 'Refusals are not recorded',
+      noneHint: 'People may have been refused. To see who, choose a number of days on the page Policy.',
+    },
     none: 'Nobody was refused',
     noneHint: 'When somebody cannot get a license, the request and the cause appear here.',
     count: ['refusal', 'refusals'],
@@ -396,7 +405,7 @@ export const en: Texts = {
     contracted: 'Contracted',
     share: 'Peak, of the contract',
     back: 'Curves',
-    note: (count) => `The last ${count} hours, with the peak of each. The CSV file has 31 days.`,
+    note: 'Units and connections are the peak of each hour.',
   },
   cluster: {
     title: (name) => `Cluster ${name}`,

@@ -2,46 +2,34 @@ import type { Language } from '@tranca/web'
 
 const english = {
   branch: 'Branch',
+  circumstances: 'Circumstances',
   client: 'Server',
   company: 'Company',
-  free: 'Free again in (s)',
   group: 'Business group',
-  holders: 'In use by (the first three)',
-  installation: 'Installation',
   kind: 'Kind',
   limit: 'Contracted',
-  name: 'Name',
-  namespace: 'Environment',
+  namespace: 'Namespace',
   period: 'Period',
-  product: 'Product number',
   productId: 'Product number',
-  rule: 'Rule',
+  reconciledAt: 'Time of the reconciliation',
   sum: 'All companies',
-  units: 'Units',
-  waited: 'Waited (s)',
 }
 
-/** Titles of columns that an export has, and its page does not. */
+/** Titles for the values that a page shows without a title, such as in the second line of a cell. */
 export const exportTitles: Readonly<Record<Language, typeof english>> = {
   en: english,
   'pt-BR': {
     branch: 'Filial',
+    circumstances: 'Circunstâncias',
     client: 'Servidor',
     company: 'Empresa',
-    free: 'Livre de novo em (s)',
     group: 'Agrupador de negócio',
-    holders: 'Em uso por (os três primeiros)',
-    installation: 'Instalação',
     kind: 'Tipo',
     limit: 'Contratado',
-    name: 'Nome',
-    namespace: 'Ambiente',
+    namespace: 'Namespace',
     period: 'Período',
-    product: 'Número do produto',
     productId: 'Número do produto',
-    rule: 'Regra',
+    reconciledAt: 'Hora da conferência',
     sum: 'Todas as empresas',
-    units: 'Unidades',
-    waited: 'Esperou (s)',
   },
 }

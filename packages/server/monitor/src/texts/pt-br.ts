@@ -260,7 +260,13 @@ export const ptBr = {
   },
   licenses: {
     find: 'Produto ou número',
-    fills: { all: 'Todos', full: `100${nb}%`, near: `90–99${nb}%`, waiting: 'Esperando' },
+    fills: {
+      all: 'Todos',
+      over: 'Acima do limite',
+      full: `100${nb}%`,
+      near: `90–99${nb}%`,
+      waiting: 'Esperando',
+    },
     fill: 'Ocupação',
     installation: 'Instalação',
     number: 'Nº',
@@ -280,6 +286,8 @@ export const ptBr = {
     peakOf: (connections: string) => `Pico de conexões: ${connections}`,
     validUntil: 'Válida até',
     enabled: 'habilitado',
+    over: 'acima do limite',
+    dropped: 'fora da chave',
     legend: `Barra: em uso; cinza: reservadas; traço: pico de hoje. A partir de 90${nb}% amarela, em 100${nb}% vermelha.`,
     none: 'Nenhum produto',
     noneHint:
@@ -302,7 +310,6 @@ export const ptBr = {
     thread: (thread: string) => `thread ${thread}`,
     session: (session: number) => `sessão ${session}`,
     since: 'Desde',
-    idle: 'Ociosa por mais',
     idleLeft: (duration: string) => `parada, sai em ${duration}`,
     statuses: { inUse: 'em uso', waived: 'abonada', query: 'consulta' } as Readonly<Record<string, string>>,
     userHint: 'nome ou login',
@@ -320,6 +327,11 @@ export const ptBr = {
       `${count} ${plural(count, 'pedido espera', 'pedidos esperam')} por esta licença: o primeiro a recebe.`,
     mayStayInUse: 'Mas, se um usuário de mesmo nome trabalha em outro namespace, a unidade continua em uso.',
     staysInUse: 'A unidade não ficou livre: um usuário de mesmo nome a usa em outro namespace.',
+    staysOver: (used: string, total: string) =>
+      `Nenhuma unidade fica livre, e ninguém mais entra: o uso ainda será de ${used} de ${total}.`,
+    staysNamed:
+      'Nenhuma unidade fica livre: ela é nominal. Para dá-la a outra pessoa, use a página Usuários nominais.',
+    hasNoUnit: 'Esta conexão não ocupa unidade, então nenhuma fica livre.',
     nobodyWaits: 'Ninguém espera por esta licença: a unidade fica livre.',
     reason: 'Motivo',
     reasonMissing: 'Escreva o motivo: ele fica registrado, com o seu nome.',
@@ -353,12 +365,16 @@ export const ptBr = {
     others: 'outras',
     explain: 'Explicar',
     feature: 'função',
-    attempts: 'Tentativas',
     tried: (count: string) => `${count} tentativas`,
     waited: (time: string) => `esperou ${time}`,
     rule: ({ kind, subject, amount }: { kind: string; subject: string; amount: string }) =>
       `regra: ${kind} ${amount} (${subject})`.replace('  ', ' '),
     holders: (users: string, isCut: boolean) => `em uso por ${users}${isCut ? ' (os três primeiros)' : ''}`,
+    notKept: {
+      none: 'As recusas não são registradas',
+      noneHint:
+        'Pode ter havido recusas. Para ver quem foi recusado, escolha um número de dias na página Política.',
+    },
     none: 'Ninguém foi recusado',
     noneHint: 'Quando alguém não consegue uma licença, o pedido e a causa aparecem aqui.',
     count: ['recusa', 'recusas'],
@@ -417,7 +433,7 @@ export const ptBr = {
     contracted: 'Contratado',
     share: 'Pico, do contrato',
     back: 'Curvas',
-    note: (count: string) => `As últimas ${count} horas; de cada uma, o pico. O arquivo CSV tem 31 dias.`,
+    note: 'As unidades e as conexões são o pico de cada hora.',
   },
   cluster: {
     title: (name: string) => `Cluster ${name}`,

@@ -27,7 +27,8 @@ export const shortageEn: ShortageTexts = {
   freeTitle: (what) => `Free a unit for ${what}`,
   freeSub: 'These people have been without activity for the longest time.',
   noActivity: (ago) => `entered ${ago}, no activity reported`,
-  noHolders: 'No release would free a unit: the units are named, borrowed, or kept after use.',
+  noHolders:
+    'No release would free a unit: the product is over its limit, or its units are named, borrowed, or kept after use.',
   allHolders: 'All connections',
   reason: (what) => `Somebody else needs a unit for ${what}.`,
   move: 'Move units',
@@ -48,7 +49,8 @@ export const shortageEn: ShortageTexts = {
   enough: (units) => `More units that would let them in: ${units}.`,
   moreRows: (count) => `Shortages that are not shown here: ${count}.`,
   unchecked: (count) => `There may be more people. Refusals that were not checked again: ${count}.`,
-  askSub: 'Each person counts once, however often they tried.',
+  askSub:
+    'Each person counts once, however often they tried. Units that are in use above the limit, or reserved, count too.',
   moveFirst: (count) =>
     `${units(count)} of the contract ${count === 1 ? 'is' : 'are'} idle elsewhere. Try Move units first.`,
   orderLabel: 'Request to the vendor',

@@ -27,7 +27,7 @@ export const shortagePtBr = {
   freeSub: 'Estas pessoas estão sem atividade há mais tempo.',
   noActivity: (ago: string) => `entrou ${ago}, sem atividade informada`,
   noHolders:
-    'Liberar não resolveria: as unidades são nominais, estão emprestadas ou ficam retidas após o uso.',
+    'Liberar não resolveria: o produto está acima do limite, ou as unidades são nominais, estão emprestadas ou ficam retidas após o uso.',
   allHolders: 'Todas as conexões',
   reason: (what: string) => `Outra pessoa precisa de uma unidade para ${what}.`,
   move: 'Mover unidades',
@@ -50,7 +50,8 @@ export const shortagePtBr = {
   moreRows: (count: number) => `Faltas que não aparecem aqui: ${count}.`,
   unchecked: (count: number) =>
     `Pode haver mais pessoas. Recusas que não foram conferidas de novo: ${count}.`,
-  askSub: 'Cada pessoa conta uma vez, mesmo que tenha tentado várias.',
+  askSub:
+    'Cada pessoa conta uma vez, mesmo que tenha tentado várias. As unidades em uso acima do limite e as reservadas também contam.',
   moveFirst: (count: number) =>
     `O contrato tem ${plural(count, 'unidade ociosa', 'unidades ociosas')} em outro lugar. Tente primeiro Mover unidades.`,
   orderLabel: 'Pedido ao fornecedor',

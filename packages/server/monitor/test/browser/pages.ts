@@ -1,10 +1,12 @@
 import { readFileSync } from 'node:fs'
 import { connect } from '@tranca/client'
+import { until } from '@tranca/tool/until'
 import { checkAccess, checkTables, checkWidth, openBrowser, openPage } from '@tranca/web/testing'
 import type { BrowserContextOptions, Locator, Page, Request } from 'playwright-core'
 import t, { type Test } from 'tap'
 import { hashPassword } from '../../src/server/index.ts'
 import { answered, invoice, listOf, playIncident, playRestore, voided } from '../incident.ts'
+import { differencesOf, exportOf, shows } from './exports.ts'
 import { pageNames } from './page-names.ts'
 import { password, playScene } from './scene.ts'
 
@@ -865,6 +867,138 @@ await t.test('administrators change rules, policy, people and the key', async (t
   t.equal(cut, 0, 'the timeline hides no text')
 })
 
+await t.test('each export has the rows, the columns and the time zone of its table', async (t) => {
+  const [session] = scene.sessions
+  const place = { owner: 'fiscal', name: 'NFE-9', scope: { company: '01', branch: '0101' } }
+  const spec = { kind: 'gapless', digits: 'decimal', width: 3, prefix: '', start: '001' } as const
+  await session!.request({ op: 'sequence.define', name: place.name, spec })
+  await session!.request({ op: 'sequence.configure', name: place.name, mustFile: true })
+  for (const _ of ['accepted', 'open']) await session!.request({ op: 'sequence.reserve', ...place, ttlMs: 0 })
+  for (const value of ['001', '002']) {
+    await session!.request({ op: 'sequence.rollback', ...place, value })
+    await session!.request({
+      op: 'sequence.gap',
+      ...place,
+      from: value,
+      to: value,
+      reason: `the form ${value} was torn`,
+    })
+  }
+  const { gaps } = await session!.request({ op: 'sequence.gaps', namespace: 'production', name: place.name })
+  const protocol = '135260000012345'
+  const filing = { op: 'sequence.file', owner: 'fiscal', name: place.name, gaps: [gaps[0]!.id] } as const
+  await session!.request({ ...filing, state: 'filed' })
+  await session!.request({ ...filing, state: 'accepted', protocol })
+  const views = [
+    ...pageNames,
+    'history?hours=168&product=11',
+    'companies?by=companyProduct',
+    ...['feature', 'user', 'hour', 'day'].map((by) => `usage?by=${by}`),
+    'connections?company=02&sort=user',
+    'audit?show=faults',
+  ]
+  for (const locale of ['en', 'pt-BR']) {
+    const page = await signIn(t, 'admin', { locale })
+    const link = page.locator('main a[download]')
+    const compared: string[] = []
+    for (const path of views) {
+      await go(page, path)
+      if ((await link.count()) === 0) continue
+      compared.push(path)
+      let differences: string[] = []
+      // Hours of use and the history grow between the two readings, so wait for a moment at which they stand still.
+      const isSettled = async () => {
+        differences = await differencesOf(link, locale)
+        if (differences.length > 0) await go(page, path)
+        return differences.length === 0
+      }
+      await until(`${path} equals its export`, isSettled, { timeoutMs: 15_000 }).catch(() => undefined)
+      t.strictSame(differences.slice(0, 3), [], `${path}, ${locale}`)
+    }
+    t.equal(compared.length, 22, `the pages with an export: ${compared}`)
+
+    await go(page, 'numbers?name=NFE-9')
+    await page.getByRole('button', { name: /^(Other gaps|Outras lacunas)/ }).click()
+    const card = page.locator('.cards > li', { hasText: protocol })
+    const text = await card.innerText()
+    const [titles = [], ...rows] = await exportOf(page.locator('a[href*="numbers/open"]'), locale)
+    t.equal(rows.length, 1, 'the open gap is not among them')
+    t.equal(rows[0]![titles.findIndex((title) => /^Protocolo?$/.test(title))], protocol)
+    t.strictSame(
+      rows[0]!.slice(0, -1).filter((value) => !shows(text, value, { language: locale, isOwn: false })),
+      [],
+    )
+  }
+  const page = await signIn(t, 'admin', { locale: 'en' })
+  await go(page, 'history?hours=24&product=11')
+  t.equal(
+    await page.locator('tbody td').first().innerText(),
+    '60',
+    'the hours of one product have only its units',
+  )
+})
+
+await t.test(
+  'a product over its limit is shown on every page, and no dialog promises its unit',
+  async (t) => {
+    await scene.shrinkContract({ 11: 2, 12: 0, 30: 1 })
+    const page = await signIn(t, 'admin', { locale: 'en' })
+    const over = /Light user \(11\) is over its limit: \d+ of 2 in use/
+    for (const path of pageNames) {
+      await follow(page, path)
+      await page.getByText(over).first().waitFor()
+      await page
+        .getByText(/Fiscal user \(12\) is no longer in the license key/)
+        .first()
+        .waitFor()
+    }
+    for (const viewport of [small, telephone, desktop]) {
+      await page.setViewportSize(viewport)
+      await go(page, 'licenses')
+      await checkWidth(t, page, 'products over their limit')
+      await checkTables(t, page, 'products over their limit')
+    }
+    await checkAccess(t, page, 'products over their limit')
+    t.match(await page.locator('tbody tr.full').first().innerText(), /Fiscal user.*not in the key/s)
+    const link = page.locator('main a[download]')
+    t.strictSame(await differencesOf(link, 'en'), [])
+    const dialog = page.getByRole('dialog')
+    for (const [path, button, words] of [
+      ['connections?productId=11', /^Release /, /^No unit becomes free, and nobody else gets in: \d+ of 2/],
+      ['connections?productId=30', /^Release /, /^No unit becomes free: it is a named unit/],
+      ['named', /^Unassign /, /^No unit becomes free, and nobody else gets in: \d+ of 1/],
+    ] as const) {
+      await go(page, path)
+      await page.getByRole('button', { name: button }).first().click()
+      await dialog.getByText(words).waitFor()
+    }
+    await t.rejects(scene.sessions[0]!.owner('late').license({ module: 3 }, { user: 'late' }), {
+      code: 'exhausted',
+    })
+    await page.goto(`${scene.gateway.url}/monitor/`)
+    const { missing } = await scene.sessions[0]!.request({ op: 'license.denials', limit: 1, missing: true })
+    await page.getByRole('button', { name: /^Ask for/ }).waitFor()
+    await page.getByText(`${missing!.find(({ product }) => product === 11)!.units} × Light user`).waitFor()
+  },
+)
+
+await t.test('if nothing is kept, no page says that nobody was refused', async (t) => {
+  const [session] = scene.sessions
+  const { version, rules } = await session!.request({ op: 'license.rulesGet' })
+  await session!.request({ op: 'license.rules', version: version + 1, rules, usageDays: 0 })
+  await t.rejects(session!.owner('later').license({ module: 3 }, { user: 'later' }), { code: 'exhausted' })
+  const page = await signIn(t, 'monitor', { locale: 'en' })
+  for (const path of ['overview', 'refusals']) {
+    await follow(page, path)
+    await page.getByText('People may have been refused').waitFor()
+    t.notMatch(
+      await page.locator('main').innerText(),
+      /nobody (was|is)|no refusals|no license was refused/i,
+      path,
+    )
+  }
+})
+
 await t.test('the leader is killed while somebody looks: the page says so, and goes on', async (t) => {
   const page = await signIn(t, 'admin')
   await go(page, 'cluster')
@@ -910,6 +1044,13 @@ await t.test('the leader is killed while somebody looks: the page says so, and g
   await late.locator('.verdict .bad', { hasText: 'Números, travas e licenças NÃO FUNCIONAM' }).waitFor()
   t.equal(await late.locator('.verdict, .notice').first().getAttribute('class'), 'verdict', 'it comes first')
   t.equal(await late.locator('.cards > .bad').count(), 1, 'two dead members are one cause')
+  const readMs = Date.now() - 240_000
+  const old = { rows: [], kept: [], total: 0, all: 0, counts: {}, atMs: readMs, ageMs: 240_000 }
+  await late.route('**/v1/monitor/holdings?*', (route) => route.fulfill({ json: old }))
+  await follow(late, 'locks')
+  const readAt = new Date(readMs).toLocaleTimeString('pt-BR', { timeZone: 'America/Sao_Paulo' })
+  await late.locator('.notice', { hasText: readAt }).waitFor()
+  await late.locator('.live', { hasText: /há 4\smin/ }).waitFor()
   await scene.cluster.restart(before.name)
   await late.getByText('Você só pode consultar').waitFor({ state: 'detached' })
   await page.getByText(/^O cluster está sem líder há/).waitFor({ state: 'detached' })

@@ -82,6 +82,8 @@ export interface Scene {
   readonly ticket: string
   /** Defects that the gateway has caught. */
   readonly defects: readonly string[]
+  /** Installs a key with other numbers of units. A product with 0 is dropped. Call it at most once. */
+  shrinkContract(units: Readonly<Record<number, number>>): Promise<void>
   /** More people try to take a license. */
   arrive(count: number): Promise<void>
   close(): Promise<void>
@@ -198,6 +200,18 @@ export async function playScene({
     nextKey: formatKeyFile(signKey(contract(2, language), privateKeyPem)),
     defects,
     arrive,
+    async shrinkContract(units) {
+      const key = contract(100, language)
+      const products = key.products
+        .filter(({ id }) => units[id] !== 0)
+        .map((product) => ({ ...product, quantity: units[product.id] ?? product.quantity }))
+      const installer = openAdmin(addresses, { ...network, deadlineMs: 60_000 })
+      await installer.request({
+        op: 'key.install',
+        file: formatKeyFile(signKey({ ...key, products }, privateKeyPem)),
+      })
+      await installer.close()
+    },
     async close() {
       await gateway.close()
       await Promise.all(

@@ -1,7 +1,8 @@
-import { Badge, fullness, listWords, Table, type TableColumn, Two, toast, useLive } from '@tranca/web'
+import { Badge, listWords, Table, type TableColumn, Two, toast, useLive } from '@tranca/web'
 import type { ComponentChildren } from 'preact'
 import { useState } from 'preact/hooks'
 import type { CounterRow } from '../../api/numbers.ts'
+import { counterStateOf } from '../../server/numbers/counter-state.ts'
 import { useMonitor } from '../context.ts'
 import { counterName, scopeOf } from '../counter-scope.ts'
 import { ExportLink } from '../export-link.tsx'
@@ -98,7 +99,7 @@ export function Counters({ query }: PageProps) {
           <>
             <h2>{words.title}</h2>
             <span class="push">
-              <ExportLink list="sequences" query={query} />
+              <ExportLink list="numbers/counters" query={query} />
             </span>
           </>
         )}
@@ -109,35 +110,17 @@ export function Counters({ query }: PageProps) {
   )
 }
 
-function State({
-  counter: { isHeld, isFailing, left, capacity, free, namespace, name, scope },
-}: {
-  counter: CounterRow
-}) {
+function State({ counter }: { counter: CounterRow }) {
   const { texts, format, now } = useMonitor()
   const { states, left: leftText } = texts.numbers.counters
-  const fill = left === undefined || !capacity ? '' : fullness(capacity - left, capacity)
-  if (isHeld) return <Two first={<Badge tone="bad">{states.held}</Badge>} second={states.givesNone} />
-  if (fill === 'full' && free === 0)
-    return <Two first={<Badge tone="bad">{states.usedUp}</Badge>} second={states.givesNone} />
-  const isRefused = now?.verdict.numbers.reasons
-    .flatMap(({ counters = [] }) => counters)
-    .some(
-      (one) =>
-        one.namespace === namespace &&
-        one.name === name &&
-        one.company === scope.company &&
-        one.branch === scope.branch &&
-        one.period === scope.period,
-    )
-  if (isRefused || now?.verdict.numbers.state === 'stopped')
-    return <Two first={<Badge tone="bad">{states.refused}</Badge>} second={states.givesNone} />
-  if (now?.leader === undefined) return <Badge tone="idle">{states.unknown}</Badge>
-  const warning = isFailing ? states.failing : fill !== '' && states.nearlyUsedUp
+  const state = counterStateOf(counter, now)
+  if (state === 'unknown') return <Badge tone="idle">{states.unknown}</Badge>
+  if (state === 'held' || state === 'usedUp' || state === 'refused')
+    return <Two first={<Badge tone="bad">{states[state]}</Badge>} second={states.givesNone} />
   return (
     <Two
-      first={<Badge tone={warning ? 'warn' : 'ok'}>{warning || states.issuing}</Badge>}
-      second={left !== undefined && leftText(format.number(left))}
+      first={<Badge tone={state === 'issuing' ? 'ok' : 'warn'}>{states[state]}</Badge>}
+      second={counter.left !== undefined && leftText(format.number(counter.left))}
     />
   )
 }

@@ -31,7 +31,9 @@ export function OpenList({
     view.status === 'open' && [view.month, ...Object.values(filters)].every((filter) => filter === '')
   const switches = (
     <div class="actions">
-      {view.status === 'closed' && <ExportLink list="gaps" query={new URLSearchParams(filters)} />}
+      {view.status !== 'open' && (
+        <ExportLink list="numbers/open" query={new URLSearchParams({ ...filters, ...view })} />
+      )}
       {months.length > 0 && (
         <select
           class="input auto"

@@ -1,11 +1,13 @@
 import type { Listing } from '@tranca/web/server'
 import type { UseHistory } from '../history.ts'
 
-interface HourOfUse {
+export interface HourOfUse {
   readonly atMs: number
+  /** Empty: all products. */
+  readonly product: string
   readonly units: number
   readonly connections: number
-  readonly users: number
+  readonly users: number | undefined
   readonly refused: number
 }
 
@@ -14,6 +16,7 @@ export const hours: Listing<HourOfUse> = {
   sort: '-at',
   columns: {
     at: { of: ({ atMs }) => atMs, kind: 'time' },
+    product: { of: ({ product }) => product, match: 'whole' },
     units: { of: ({ units }) => units },
     connections: { of: ({ connections }) => connections },
     users: { of: ({ users }) => users },
@@ -21,12 +24,13 @@ export const hours: Listing<HourOfUse> = {
   },
 }
 
-export function hoursOf(history: UseHistory): readonly HourOfUse[] {
+export function hoursOf(history: UseHistory, product: string): readonly HourOfUse[] {
   return history.hours.map((atMs, at) => ({
     atMs,
+    product,
     units: history.units[at]!,
     connections: history.connections[at]!,
-    users: history.users[at]!,
+    users: history.users?.[at],
     refused: history.refused[at]!,
   }))
 }

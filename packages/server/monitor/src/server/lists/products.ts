@@ -1,3 +1,4 @@
+import { isOverLimit } from '@tranca/license-key/internal'
 import type { Listing } from '@tranca/web/server'
 import type { PartUsage, Product, Usage } from '../readings.ts'
 
@@ -8,8 +9,14 @@ export interface ProductUse extends Product {
   /** Begin of the hour of the peak. */
   readonly peakHourMs: number | undefined
   readonly deniedToday: number
-  /** `full`, `near` (from 90 %) or `free`. */
-  readonly fill: 'full' | 'near' | 'free'
+  /** `over` (its limit, or dropped by the key), `full`, `near` (from 90 %) or `free`. */
+  readonly fill: 'over' | 'full' | 'near' | 'free'
+}
+
+/** Returns the part of a product's units that is in use. It is infinite for a product that is in use without any. */
+export function shareOf(product: Product): number {
+  if (product.total > 0) return product.used / product.total
+  return isOverLimit(product) ? Number.POSITIVE_INFINITY : 0
 }
 
 export const products: Listing<ProductUse> = {
@@ -24,7 +31,7 @@ export const products: Listing<ProductUse> = {
     used: { of: ({ used }) => used },
     total: { of: ({ total }) => total },
     available: { of: ({ available }) => available },
-    percent: { of: ({ used, total }) => (total > 0 ? used / total : 0) },
+    percent: { of: shareOf },
     fill: { of: ({ fill, queued }) => (queued > 0 ? `${fill} waiting` : fill), match: 'word' },
     waived: { of: ({ waived }) => waived },
     query: { of: ({ query }) => query },
@@ -48,15 +55,15 @@ export function productUses(
   return all.map((product) => {
     const isApart = homologation?.covers(product)
     const row = (isApart ? apart : byProduct).get(String(product.product))
-    const { used, total, nature } = product
-    const share = total > 0 ? used / total : 0
+    const { used, nature } = product
+    const share = nature === 'enabling' ? 0 : shareOf(product)
     return {
       ...product,
       peakToday: Math.max(row?.peak ?? 0, nature === 'enabling' ? 0 : used),
       peakConnections: row?.peakConnections ?? 0,
       peakHourMs: isApart ? undefined : peakHours.get(product.product),
       deniedToday: row?.denied ?? 0,
-      fill: nature === 'enabling' || share < 0.9 ? 'free' : share < 1 ? 'near' : 'full',
+      fill: isOverLimit(product) ? 'over' : share < 0.9 ? 'free' : share < 1 ? 'near' : 'full',
     }
   })
 }

@@ -14,8 +14,8 @@ export interface Refusal extends Denial {
   readonly what: string
   /** Empty unless `what` is a module. */
   readonly featureName: string
-  /** The rule that decided, in words; else empty. */
-  readonly ruleText: string
+  /** The attempts, the wait, and the rule that decided or else some holders, in words. */
+  readonly circumstances: string
   readonly attempts: number
   /** Of the first attempt: it stays when more attempts come. */
   readonly firstId: number
@@ -40,11 +40,8 @@ export const refusals: Listing<Refusal> = {
     group: { of: ({ group }) => group },
     host: { of: ({ host }) => host },
     client: { of: ({ client }) => client },
-    units: { of: ({ units }) => units },
     ticket: { of: ({ ticket = '' }) => ticket, also: (row) => ticketsOf.get(row)?.join(' ') ?? '' },
-    waited: { of: ({ waitedMs = 0 }) => Math.round(waitedMs / 1_000) },
-    rule: { of: ({ ruleText }) => ruleText },
-    holders: { of: ({ holders = [] }) => holders.join(', ') },
+    circumstances: { of: ({ circumstances }) => circumstances },
     attempts: { of: ({ attempts }) => attempts },
   },
 }
@@ -57,17 +54,25 @@ export function refusalsOf(
   language: Language,
 ): readonly Refusal[] {
   const wording = { texts: textsOf(language), format: new Format(language) }
+  const words = wording.texts.refusals
   const names = new Map(contract.map(({ product, name }) => [product, name]))
   return attemptsOf(all).map((attempts) => {
     const last = attempts[0]!
     const name = names.get(last.product) ?? ''
     const rule = last.rule && ruleTextOf(last.rule, names.get(last.rule.product) ?? '', wording)
+    const { waitedMs = 0, holders = [] } = last
+    const circumstances = [
+      attempts.length > 1 && words.tried(wording.format.number(attempts.length)),
+      waitedMs >= 1_000 && words.waited(wording.format.duration(waitedMs)),
+      // The rule says more than the holders: they had their units because of it.
+      rule ? words.rule(rule) : holders.length > 0 && words.holders(holders.join(', '), holders.length >= 3),
+    ]
     const row = {
       ...last,
       name,
       what: wantedName(last, key) || name || String(last.product),
       featureName: last.module === undefined ? '' : wantedName({ feature: last.feature }, key),
-      ruleText: rule ? `${`${rule.kind} ${rule.amount}`.trimEnd()}: ${rule.product} (${rule.subject})` : '',
+      circumstances: circumstances.filter(Boolean).join(' · '),
       attempts: attempts.length,
       firstId: attempts.at(-1)!.id,
     }

@@ -3,7 +3,9 @@ import { readAsked, select } from '@tranca/web/server'
 import type { CounterRow } from '../../api/numbers.ts'
 import { listRoutes } from '../list-route.ts'
 import { counters } from '../lists/sequences.ts'
+import type { Watch } from '../now.ts'
 import type { Readings } from '../readings.ts'
+import { counterSheet, gapSheet } from '../sheets.ts'
 import { exportDeclarations } from './declarations.ts'
 import { textIn } from './fields.ts'
 import { lookUp } from './lookup.ts'
@@ -11,7 +13,7 @@ import { openListing } from './open-rows.ts'
 import { numbersRoute } from './problems.ts'
 
 /** The routes of the page Numbers. */
-export function numbersRoutes(readings: Readings): readonly ExtraRoute[] {
+export function numbersRoutes(readings: Readings, watch: Watch): readonly ExtraRoute[] {
   const { numbers } = readings
   const listRoute = listRoutes(() => numbers.changed())
   return [
@@ -19,13 +21,17 @@ export function numbersRoutes(readings: Readings): readonly ExtraRoute[] {
       name: 'numbers/open',
       scope: 'namespace',
       listing: openListing,
+      sheet: gapSheet,
+      fileName: 'gaps',
       read: (admin, { namespace }) =>
         numbers.get(admin, namespace).then(({ value, atMs }) => ({ value: value.open, atMs })),
     }),
-    listRoute({
+    listRoute<CounterRow>({
       name: 'numbers/counters',
       scope: 'namespace',
       listing: counters,
+      sheet: async (words, _wish, admin) => counterSheet(words, await watch.look(admin)),
+      fileName: 'sequences',
       read: (admin, { namespace }) =>
         numbers.get(admin, namespace).then(({ value, atMs }) => ({ value: value.counters, atMs })),
     }),
