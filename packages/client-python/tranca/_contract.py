@@ -1730,6 +1730,7 @@ OPERATIONS = {
                         "peakConnections",
                         "validity",
                         "validUntil",
+                        "isDropped",
                     ),
                 ),
             ),
@@ -1962,7 +1963,7 @@ OPERATIONS = {
     "license.denials": Operation(
         100,
         "read",
-        Row("after", "limit", "blocked"),
+        Row("after", "limit", "blocked", "missing"),
         Row(
             (
                 "denials",
@@ -2019,6 +2020,7 @@ OPERATIONS = {
                         "isRequest",
                         "hostAddress",
                         "namespace",
+                        "isServed",
                     ),
                 ),
             ),
@@ -2035,6 +2037,17 @@ OPERATIONS = {
                         "waitedMs",
                         "refused",
                         ("example", Row("feature", "user", "group", "company", "host", "units", "module")),
+                    ),
+                ),
+            ),
+            (
+                "missing",
+                ListOf(
+                    Row(
+                        "product",
+                        "name",
+                        ("installation", OneOf("production", "homologation", "development")),
+                        "units",
                     ),
                 ),
             ),

@@ -2,7 +2,7 @@ import { isShortage } from '@tranca/license-key'
 import { expect, expecting } from '@tranca/messages'
 import type { LedgerCause } from '@tranca/protocol'
 import type { DenialView, LicenseHolder, LicenseRule, LicenseTried } from '../contract.ts'
-import { SEAT_ENDS_LEVEL } from '../levels.ts'
+import { SEAT_ENDS_LEVEL, TRUE_REFUSALS_LEVEL } from '../levels.ts'
 import { LICENSE_HOLDERS_SHOWN_MAX } from '../limits.ts'
 import { type Detail, type Refusal, refuse } from '../result.ts'
 import type { LicenseRequest } from './asked.ts'
@@ -341,6 +341,7 @@ function earliestFreeMs(
   let earliest: number | undefined
   if (cause === 'coolDown' && pool !== undefined) earliest = asked.coolDownEndIn(pool)
   for (const { pool } of looked) {
+    if (pool.used > pool.inForce && core.level >= TRUE_REFUSALS_LEVEL) continue
     // The end of a named user's timed grant frees no unit, because the unit stays assigned.
     const timedMs =
       pool.hasUnits && core.level >= SEAT_ENDS_LEVEL ? pool.timedEnds.nextDeadlineMs() : undefined

@@ -3,17 +3,16 @@ import {
   type Consequence,
   Dialog,
   Notice,
-  type Page,
   SelectField,
   TextField,
   toast,
   useLive,
 } from '@tranca/web'
-import { useEffect, useState } from 'preact/hooks'
+import { useState } from 'preact/hooks'
 import type { Connection } from '../server/lists/connections.ts'
-import type { ProductUse } from '../server/lists/products.ts'
 import type { Sharers } from '../server/sharers.ts'
 import { useMonitor } from './context.ts'
+import { AfterRelease } from './freed-unit.tsx'
 import { useOnce } from './use-once.ts'
 
 const minuteMs = 60_000
@@ -36,17 +35,9 @@ export function ReleaseDialog({
   const user = connection.userName ?? (connection.user || connection.owner)
   const { value: sharers, trouble } = useOnce<Sharers>(`/v1/monitor/sharers?grant=${grant}`)
   const count = sharers?.seen.grants ?? 1
-  const [queued, setQueued] = useState(0)
   const [reason, setReason] = useState(suggested)
   const [isMissing, setMissing] = useState(false)
   const [minutes, setMinutes] = useState(10)
-  useEffect(() => {
-    // By its key: there may be many products whose numbers begin with this one.
-    server.ask<Page<ProductUse>>(`/v1/monitor/products?size=1&keep=${product}/${installation}`).then(
-      ({ kept }) => setQueued(kept[0]?.queued ?? 0),
-      () => undefined,
-    )
-  }, [server, product, installation])
   const placeOf = (one: Connection) => {
     const other = one.user === connection.user ? '' : (one.userName ?? (one.user || one.owner))
     return [other, one.featureName || name, one.client].filter(Boolean).join(', ')
@@ -68,7 +59,7 @@ export function ReleaseDialog({
           ),
         }
       : { tone: 'warn', text: connection.isSeat ? words.seatEnds : words.alone },
-    { tone: 'info', text: queued > 0 ? words.someoneWaits(queued) : words.nobodyWaits },
+    { tone: 'info', text: <AfterRelease together={together} /> },
   ]
   if (me.namespaces) will.push({ tone: 'warn', text: words.mayStayInUse })
   const release = async () => {
