@@ -121,11 +121,17 @@ export function ConnectionsPage({ query }: PageProps) {
       title: words.since,
       sorted: true,
       look: 'num',
-      cell: ({ sinceMs }) => (
+      cell: ({ sinceMs, endsMs }) => (
         <span title={format.exact(sinceMs)}>
           <Two
             first={format.moment(sinceMs, nowMs())}
-            second={<span class="hide-small">{format.duration(nowMs() - sinceMs)}</span>}
+            second={
+              endsMs === undefined ? (
+                <span class="hide-small">{format.duration(nowMs() - sinceMs)}</span>
+              ) : (
+                words.seatUntil(format.moment(endsMs, nowMs()))
+              )
+            }
           />
         </span>
       ),

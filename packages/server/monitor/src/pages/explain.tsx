@@ -146,11 +146,13 @@ function Answer({ answer }: { answer: Explained }) {
         <div>
           <h3>{words.holders}</h3>
           <ul class="people">
-            {oldest.slice(0, holdersShown).map(({ session, owner, user, client, sinceMs }) => (
+            {oldest.slice(0, holdersShown).map(({ session, owner, user, client, sinceMs, endsMs }) => (
               <li key={`${session}/${owner}`}>
                 <span>{user || owner}</span>
                 <span class="quiet">
-                  {client}, {format.ago(nowMs() - sinceMs)}
+                  {endsMs === undefined
+                    ? `${client}, ${format.ago(nowMs() - sinceMs)}`
+                    : texts.connections.seatUntil(format.moment(endsMs, nowMs()))}
                 </span>
               </li>
             ))}

@@ -47,8 +47,12 @@ export function NamedPage({ query }: PageProps) {
       title: words.grants,
       sorted: true,
       look: 'num corner',
-      cell: ({ grants, assigned, freeInMs = 0 }) =>
-        assigned ? format.number(grants) : words.freeIn(format.duration(freeInMs)),
+      cell: ({ grants, assigned, freeInMs }) =>
+        assigned
+          ? format.number(grants)
+          : freeInMs === undefined
+            ? words.unassignedInUse
+            : words.freeIn(format.duration(freeInMs)),
     },
     {
       name: 'actions',

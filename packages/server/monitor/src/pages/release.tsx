@@ -1,13 +1,5 @@
 import { limits as wireLimits } from '@tranca/protocol/limits'
-import {
-  type Consequence,
-  Dialog,
-  Notice,
-  SelectField,
-  TextField,
-  toast,
-  useLive,
-} from '@tranca/web'
+import { type Consequence, Dialog, Notice, SelectField, TextField, toast, useLive } from '@tranca/web'
 import { useState } from 'preact/hooks'
 import type { Connection } from '../server/lists/connections.ts'
 import type { Sharers } from '../server/sharers.ts'
@@ -31,7 +23,7 @@ export function ReleaseDialog({
   const { me, texts, format, server } = useMonitor()
   const { nowMs } = useLive()
   const words = texts.connections
-  const { grant, product, unit, installation, name, sinceMs } = connection
+  const { grant, product, unit, name, sinceMs } = connection
   const user = connection.userName ?? (connection.user || connection.owner)
   const { value: sharers, trouble } = useOnce<Sharers>(`/v1/monitor/sharers?grant=${grant}`)
   const count = sharers?.seen.grants ?? 1
@@ -59,7 +51,7 @@ export function ReleaseDialog({
           ),
         }
       : { tone: 'warn', text: connection.isSeat ? words.seatEnds : words.alone },
-    { tone: 'info', text: <AfterRelease together={together} /> },
+    { tone: 'info', text: <AfterRelease together={shown.length > 0 ? shown : [connection]} /> },
   ]
   if (me.namespaces) will.push({ tone: 'warn', text: words.mayStayInUse })
   const release = async () => {

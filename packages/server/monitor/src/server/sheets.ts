@@ -86,6 +86,7 @@ export function connectionSheet({ texts: { connections: words }, titles }: Sheet
     [words.host]: { of: ({ host }) => host },
     [words.client]: { of: ({ client }) => client },
     [words.since]: time(({ sinceMs }) => sinceMs),
+    [words.seatEnd]: time(({ endsMs }) => endsMs),
   }
 }
 
@@ -165,8 +166,12 @@ export function namedSheet({ texts, titles, format }: SheetWords): Sheet<NamedUs
     [words.since]: time(({ sinceMs }) => sinceMs),
     [words.by]: { of: ({ by }) => personOf(by, texts) },
     [words.grants]: {
-      of: ({ grants, freeInMs }) =>
-        freeInMs === undefined ? grants : words.freeIn(format.duration(freeInMs)),
+      of: ({ grants, assigned, freeInMs }) =>
+        assigned
+          ? grants
+          : freeInMs === undefined
+            ? words.unassignedInUse
+            : words.freeIn(format.duration(freeInMs)),
     },
   }
 }
