@@ -96,6 +96,8 @@ interface Attempt {
   readonly isSeat: boolean
 }
 
+/** Seeds in which a unit is shared within a business group, or a filled reservation lets a waiting request in. */
+const FOUND_SEEDS = [7_670, 7_843, 8_502]
 const IDS = [1, 2, 3, 4]
 const PLACES = ['01', '02', '03']
 const KINDS: readonly object[] = [
@@ -217,7 +219,7 @@ function lackingAfter(seed: number, purchase: ReturnType<typeof missingIn>): num
 t.test('the units to buy let in all who lack one, and one unit fewer does not', async (t) => {
   const wrong: string[] = []
   let purchases = 0
-  for (const seed of testSeeds(25)) {
+  for (const seed of [...FOUND_SEEDS, ...testSeeds(25)]) {
     const { world } = play(seed)
     const rows = JSON.stringify(world.rows())
     const missing = missingIn(world)

@@ -53,6 +53,7 @@ export class PurchaseTrial {
   readonly #licenses: Licenses
   readonly #purchase: Purchase
   readonly #catalog = new Catalog()
+  readonly #places = new Map<LicenseWaiter, readonly PoolQueueEntry[]>()
   readonly #waiting: readonly LicenseRequest[]
   readonly #refused: readonly LicenseRequest[]
 
@@ -103,13 +104,27 @@ export class PurchaseTrial {
       if (this.#serve(asked)) continue
       const isTooLargeFor = (pool: Pool) => isTooSmall(this.#licenses, pool, asked)
       const waiter = { asked, priority: asked.priority, isTooLargeFor } as LicenseWaiter
-      for (const pool of asked.pools) pool.queue.add(new PoolQueueEntry(waiter, pool))
+      const places = asked.pools.map((pool) => new PoolQueueEntry(waiter, pool))
+      for (const place of places) place.pool.queue.add(place)
+      this.#places.set(waiter, places)
     }
-    return this.#refused.every((asked) => this.#serve(asked) || this.#poolToEnlarge(asked) === undefined)
+    const queued = new Set([...this.#places.keys()].flatMap(({ asked }) => asked.pools))
+    return this.#refused.every((asked) => {
+      // A user who fills a reservation can make room for a request that waits.
+      while ([...queued].some((pool) => this.#serveNextOf(pool)));
+      return this.#serve(asked) || this.#poolToEnlarge(asked) === undefined
+    })
   }
 
-  #serve(asked: LicenseRequest): boolean {
-    if (!this.#licenses.decide(asked, undefined)) return false
+  #serveNextOf(pool: Pool): boolean {
+    const waiter = pool.queue.nominate(pool)
+    if (waiter === undefined || !this.#serve(waiter.asked, waiter)) return false
+    for (const place of this.#places.get(waiter)!) place.pool.queue.remove(place)
+    return true
+  }
+
+  #serve(asked: LicenseRequest, self?: LicenseWaiter): boolean {
+    if (!this.#licenses.decide(asked, self)) return false
     if (asked.verdict === 'shared') return true
     const pool = asked.chosen!
     const own = ownSeat(pool, asked)
@@ -176,7 +191,7 @@ export class PurchaseTrial {
   /** Copies the units that the request's consumer and host already use. Other holders matter only as sums. */
   #copyUseOf(asked: LicenseRequest): void {
     const { host } = asked.subject
-    for (const pool of asked.pools) {
+    for (const pool of [...asked.pools, ...asked.groupPools]) {
       const real = this.#licenses.catalog.pools.get(pool.id)
       if (real === undefined) continue
       pool.hosts.set(host, real.hosts.get(host) ?? 0)
