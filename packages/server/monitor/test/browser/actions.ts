@@ -1,4 +1,4 @@
-import { connect } from '@tranca/client'
+import { Connector, connect } from '@tranca/client'
 import { checkAccess, openBrowser, openPage } from '@tranca/web/testing'
 import t, { type Test } from 'tap'
 import { password, playScene } from './scene.ts'
@@ -118,6 +118,23 @@ await t.test('a named user loses the unit of the row, and not that of production
     named.filter(({ assigned }) => assigned).map(({ installation }) => installation),
     ['production'],
   )
+})
+
+await t.test('a seat shows its end, and its unassigned user is not called free', async (t) => {
+  const shop = new Connector({ ...network, addresses, namespace: 'production' })
+  t.teardown(() => shop.close())
+  const seat = shop.seat(30, { user: 'nina' })
+  await seat.acquire(3 * 86_400_000)
+  await erp.request({ op: 'license.unassign', product: 30, user: 'nina' })
+  t.equal((await seat.acquire(7 * 86_400_000)).limitedBy, 'notAssigned')
+  const { page } = await open(t, 'connections?user=nina')
+  t.match(
+    await page.locator('[data-label="Since"]', { hasText: 'seat' }).innerText(),
+    /seat until .*\d\d:\d\d/,
+  )
+  await page.goto(`${url}/monitor/named?user=nina`)
+  t.match(await page.locator('tr', { hasText: 'nina' }).innerText(), 'unassigned, still in use')
+  await seat.release()
 })
 
 await t.test('a double click, or Enter twice, sends one change', async (t) => {
