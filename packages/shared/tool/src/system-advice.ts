@@ -19,6 +19,8 @@ const onWindows: readonly (readonly [linux: RegExp, windows: string])[] = [
   [/ -- (?:\.\/([\w-]+)(?:\.sh)?|sh -c '(\w+)[^']*')/g, ' -- cmd /c call $1$2.bat'],
   [/(--[a-z][\w-]*) '([^'"$]*)'/g, '$1 "$2"'],
   [/\/etc\/hosts/g, 'C:\\Windows\\System32\\drivers\\etc\\hosts'],
+  // A Windows service has no hidden folders, so the sentence about those of the systemd unit is left out.
+  [/ [^.]+ \/home, \/root \w+ \/tmp\./g, ''],
   [/\bsudo tranca\b/g, 'tranca'],
   [/\b(?:with sudo|as root)\b/g, 'as administrator'],
   [/\b(?:com sudo|como root)\b/g, 'como administrador'],
