@@ -100,14 +100,14 @@ export const en = {
   backupOld:
     'The last backup is {ageMs:duration} old, at {name}. Look at its log to see why it writes no new one. Until that is repaired, keep a copy by hand: tranca backup --out FILE',
   neverBackedUp:
-    '{name} has no backup that can be read. The first one comes by itself, a minute after the setup or a restore. If none comes, look at its log.',
+    '{name} has no backup that can be read. The first one comes by itself, when the member has run for a minute. If none comes, look at its log.',
   memberBeforeRestore:
     '{name} has data from before the restore, and must join again. Use tranca node repair on its machine, or get a line to join with: tranca member invite {name:arg}',
   backupsWithData:
     'All backups are on the disks that have the data. Set backup.command, so that each one is copied to another place: see docs/backup-copies.md.',
   backupSent: 'A backup last left the machine {ageMs:duration} ago, from {name}.',
   backupNotSent:
-    'No backup has left the machines yet. Each member runs backup.command when it has written one.',
+    'No backup has left the machines yet, so backup.command is untested. Each member runs it when it has written a backup. Look again in two minutes.',
   backupSentOld:
     'The newest backup that has left the machines is {ageMs:duration} old, from {name}. A restore after a loss of all machines would lack everything since then. Repair backup.command: see docs/backup-copies.md.',
   backupCommandMissing:

@@ -103,14 +103,14 @@ export const ptBr: Readonly<Record<keyof typeof en, string>> = {
   backupOld:
     'O último backup tem {ageMs:duration}, em {name}. Veja no log dele por que não grava outro. Até isso ser corrigido, guarde uma cópia à mão: tranca backup --out ARQUIVO',
   neverBackedUp:
-    '{name} não tem nenhum backup que possa ser lido. O primeiro é gravado sozinho, um minuto depois da instalação ou de uma restauração. Se não vier, veja o log.',
+    '{name} não tem nenhum backup que possa ser lido. O primeiro é gravado sozinho, quando o membro completa um minuto em execução. Se não vier, veja o log.',
   memberBeforeRestore:
     '{name} tem dados de antes da restauração e precisa entrar de novo. Use tranca node repair na máquina dele, ou gere uma linha de entrada com: tranca member invite {name:arg}',
   backupsWithData:
     'Todos os backups estão nos mesmos discos que os dados. Defina backup.command, para que cada um seja copiado para outro lugar: veja docs/pt-BR/copias-externas.md.',
   backupSent: 'Um backup saiu da máquina pela última vez há {ageMs:duration}, de {name}.',
   backupNotSent:
-    'Nenhum backup saiu das máquinas ainda. Cada membro executa backup.command depois de gravar um.',
+    'Nenhum backup saiu das máquinas ainda, então backup.command não foi testado. Cada membro o executa depois de gravar um backup. Confira de novo em dois minutos.',
   backupSentOld:
     'O backup mais recente que saiu das máquinas tem {ageMs:duration}, de {name}. Se todas as máquinas se perderem, a restauração não terá nada do que veio depois. Corrija backup.command: veja docs/pt-BR/copias-externas.md.',
   backupCommandMissing:

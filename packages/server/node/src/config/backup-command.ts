@@ -42,10 +42,16 @@ export const backupCommandSchema = z
     ),
   )
   .refine(
-    (line) =>
-      wordsOf(line).indexOf(PATH_WORD) > 0 && !wordsOf(line).some((word) => /(^|[/\\:])%f$/.test(word)),
+    (line) => wordsOf(line).indexOf(PATH_WORD) > 0,
     rule(
-      "expected a program, the separate word %p for the backup's path, and no %f, as in: rclone copy %p store:erp",
-      'esperava-se um programa, a palavra separada %p para o caminho do backup e nenhum %f, como em: rclone copy %p store:erp',
+      "expected a program, and the separate word %p for the backup's path, as in: rclone copy %p store:erp",
+      'esperava-se um programa e a palavra separada %p para o caminho do backup, como em: rclone copy %p store:erp',
+    ),
+  )
+  .refine(
+    (line) => !wordsOf(line).some((word) => /(^|[/\\:])%f$/.test(word)),
+    rule(
+      "expected no %f, which only PostgreSQL replaces with the file's name: give a folder as the destination",
+      'esperava-se nenhum %f, que só o PostgreSQL troca pelo nome do arquivo: informe uma pasta como destino',
     ),
   )
