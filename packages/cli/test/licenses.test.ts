@@ -378,10 +378,7 @@ await t.test(
     t.ok(latestEndMs > before + DAY_MS - 60_000 && latestEndMs < Date.now() + DAY_MS + 60_000)
     t.match((await tranca(['license', 'grants'], there)).stdout, /UNTIL/)
     const refusal = await acquire('rui', DAY_MS).catch((error: unknown) => error)
-    t.match(
-      explain(refusal, new Texts('en')).text,
-      /'dora' \(seat since [^,]+, until 2\d{3}-.*may become free in/,
-    )
+    t.match(explain(refusal, new Texts('en')).text, /'dora' \(seat since [^,]+, until 2\d{3}-.*; 0 waiting\./)
   },
 )
 
