@@ -377,6 +377,10 @@ await t.test(
     t.equal(limitedBy, 'exhausted')
     t.ok(latestEndMs > before + DAY_MS - 60_000 && latestEndMs < Date.now() + DAY_MS + 60_000)
     t.match((await tranca(['license', 'grants'], there)).stdout, /UNTIL/)
+    t.match(
+      (await tranca(['doctor'], there)).stdout.replace(/\s+/g, ' '),
+      /Seats end on 2\d{3}-.*Full \(4000\)/,
+    )
     const refusal = await acquire('rui', DAY_MS).catch((error: unknown) => error)
     t.match(explain(refusal, new Texts('en')).text, /'dora' \(seat since [^,]+, until 2\d{3}-.*; 0 waiting\./)
   },

@@ -1731,6 +1731,7 @@ OPERATIONS = {
                         "validity",
                         "validUntil",
                         "isDropped",
+                        "seatsEndMs",
                     ),
                 ),
             ),

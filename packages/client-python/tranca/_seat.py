@@ -77,8 +77,9 @@ class Seat:
             raise ValueError(f"duration_ms: {duration_ms!r}, expected {DURATION_MIN_MS} to {DURATION_MAX_MS}")
         about = {} if self._about is None else {"about": self._about}
         result = yield from self._ask("seat.acquire", {**self._identity, **about, "durationMs": math.ceil(duration_ms)})
-        names = ("isNew", "grant", "product", "status", "units", "unit", "token", "limitedBy", "latestEndMs")
-        return SeatGrant(*map(result.get, names))
+        values: list[Any] = [result[name] for name in ("isNew", "grant", "product", "status", "units", "unit", "token")]
+        values += [result.get("limitedBy"), result.get("latestEndMs")]
+        return SeatGrant(*values)
 
     @call
     def release(self) -> Steps[bool]:

@@ -29,7 +29,7 @@ const byReason = {
   'About the contract, which all tenants share': `
     license licenseEnds licenseEnded licenseEmergency licenseGap licenseRestricted licenseNotValidated
     licenseMissing validationFails vendorRefuses vendorKeyUnknown noUnits productNearlyFull homologationFull
-    productFull productOver productDropped licenseUnknown everybodyRefused`,
+    productFull productOver productDropped seatsEnding licenseUnknown everybodyRefused`,
   'About the members, their machines and their configuration': `
     noLeader votes votesNone votesInvited votesSingle members memberSilent complaint connections roundTrips
     lineCut placeCutOff unreached pathBroken addresses configuredAlone configuredOther configuredStranger

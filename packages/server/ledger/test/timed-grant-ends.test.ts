@@ -214,8 +214,9 @@ await t.test('a wrong clock costs a new acquire, and prolongs no seat', async (t
   const { world, erp, switchOff } = shop([full(1)])
   acquire(erp, 'ana')
   switchOff(300 * DAY_MS)
-  t.match(granted(acquire(erp, 'ana', HOUR_MS)), { isNew: true, limitedBy: undefined })
+  t.match(granted(acquire(erp, 'ana', HOUR_MS)), { isNew: true })
   switchOff(-300 * DAY_MS)
+  t.equal(limitOf(erp, 'ana', HOUR_MS), 'none', 'the corrected clock leaves no limit')
   world.pass(HOUR_MS)
   t.equal(world.used(1), 0)
   world.wallMs += 2 * HOUR_MS
@@ -226,6 +227,30 @@ await t.test('a wrong clock costs a new acquire, and prolongs no seat', async (t
   world.pass(0)
   t.equal(world.used(1), 1, 'neither a late report of a jump nor clocks that disagree end a seat')
 })
+
+await t.test(
+  'a product that is dropped while over its limit keeps its time, and the list has it',
+  async (t) => {
+    const { world, erp, install } = shop([full(2)])
+    for (const user of ['ana', 'bia']) acquire(erp, user, DAY_MS)
+    t.equal(world.view(1).seatsEndMs, undefined)
+    install([full(1)])
+    const last = world.wallMs + DAY_MS
+    world.pass(23 * HOUR_MS)
+    install([{ id: 2, quantity: 1 }])
+    t.strictSame([limitOf(erp, 'ana'), world.view(1).seatsEndMs], [['notInContract', last], last])
+    t.match(refused(acquire(erp, 'rui')).tried, [{ used: 2, total: 0 }])
+  },
+)
+
+await t.test(
+  'a key that has ended over a weekend gives no long seat before the calendar follows',
+  async (t) => {
+    const { world, erp, switchOff } = shop([full(2)], { validUntil: '2026-11-21' })
+    switchOff(3 * DAY_MS)
+    t.strictSame(limitOf(erp, 'ana'), ['expired', world.wallMs + DAY_MS])
+  },
+)
 
 await t.test('a refusal says when the seats end', async (t) => {
   const { world, erp, failOver } = shop([full(3)])

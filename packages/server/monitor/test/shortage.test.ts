@@ -213,7 +213,13 @@ await t.test('idle units of the other share are offered, and nothing is to be bo
   const [product] = catalog.products.filter(({ id }) => id === 50)
   await install(
     {},
-    { products: [{ ...product!, quantity: 8, distribution: { production: 0, development: 8 } }] },
+    // A key without any production units would give the development units to this client.
+    {
+      products: [
+        { ...product!, quantity: 8, distribution: { production: 0, development: 8 } },
+        { ...catalog.products.find(({ id }) => id === 11)!, quantity: 1 },
+      ],
+    },
   )
   const session = await open()
   t.teardown(() => session.close())

@@ -19,10 +19,11 @@ export function checkProducts({ products = [], key, sites }: Facts): Finding[] {
   const hasLeaseEnded = ({ product }: Product) =>
     sites?.leases.some((each) => each.isOwn && each.kind === 'ended' && each.product === product)
   const over = products.filter((one) => isOverLimit(one) && !hasLeaseEnded(one)).map(overLimitFinding)
+  const ending = endingSeats(products)
   // Skip the products that only enable a feature, because they have no license units that could run out.
   const counted = products.filter(({ nature }) => nature !== 'enabling')
   if (key?.isSite === false && counted.length > 0 && counted.every(({ total }) => total === 0)) {
-    return [warn('noUnits'), ...worst(over, 'moreProducts')]
+    return [warn('noUnits'), ...ending, ...worst(over, 'moreProducts')]
   }
   const pools = new Map(products.map((one) => [`${one.product} ${one.installation}`, one]))
   const hasOther = ({ products: list, assignedOnly }: Feature, own: Product): boolean =>
@@ -56,7 +57,15 @@ export function checkProducts({ products = [], key, sites }: Facts): Finding[] {
     if (hasCapacity(one)) return [info('productNearlyFull', values)]
     return [warn('productFull', { ...values, features: namesOf(depending) || name })]
   })
-  return worst([...over, ...found], 'moreProducts')
+  return [...ending, ...worst([...over, ...found], 'moreProducts')]
+}
+
+/** Reports the products whose seats will end although they are in use, with the earliest of these ends. */
+function endingSeats(products: readonly Product[]): Finding[] {
+  const ending = products.filter((one) => one.seatsEndMs !== undefined && one.installation !== 'homologation')
+  if (ending.length === 0) return []
+  const list = [...new Set(ending.map(({ name, product }) => `${name} (${product})`))].join(', ')
+  return [warn('seatsEnding', { list, endMs: Math.min(...ending.map(({ seatsEndMs }) => seatsEndMs!)) })]
 }
 
 function overLimitFinding({

@@ -237,6 +237,8 @@ export const en = {
     '{name} ({product}): {used:number} of {total:number} in use in homologation. These units do not count for production.',
   productOver:
     '{name} ({product}) is over its limit: {used:number} of {total:number} in use. No further user gets it. Reduce the use by {count:number}, or ask your supplier for a larger contract.',
+  seatsEnding:
+    'Seats end on {endMs:moment}, even those in use, because the license key does not cover them: {list}. Install a key that does. If a product is only over its limit, it is enough that some users sign out.',
   productDropped:
     '{name} ({product}) is no longer in the license key, but is still in use. No further user gets it. If you still need it, ask your supplier for a key that has it.',
   productFull:

@@ -236,6 +236,8 @@ export const ptBr: Readonly<Record<keyof typeof en, string>> = {
     '{name} ({product}): {used:number} de {total:number} em uso em homologação. Essas unidades não contam para a produção.',
   productOver:
     '{name} ({product}) está acima do limite: {used:number} de {total:number} em uso. Nenhum outro usuário o recebe. Reduza o uso em {count:number} ou peça um contrato maior ao fornecedor.',
+  seatsEnding:
+    'Os assentos terminam em {endMs:moment}, mesmo os que estão em uso, porque a chave de licença não os cobre: {list}. Instale uma chave que os cubra. Se um produto só está acima do limite, basta que alguns usuários saiam.',
   productDropped:
     '{name} ({product}) não está mais na chave de licença, mas continua em uso. Nenhum outro usuário o recebe. Se você ainda precisa dele, peça ao fornecedor uma chave que o inclua.',
   productFull:

@@ -142,6 +142,7 @@ const special: readonly (readonly [RegExp, Examples])[] = [
   ],
   [/^(users\w+)$/, { cause: 'reservedForOthers' }],
   [/^(productFull|productQueued|homologationFull)$/, { used: 100 }],
+  [/^(seatsEnding)$/, { list: 'Full (4000)' }],
   [/^(productOver)$/, { used: 103, count: 3 }],
   [
     /^(metricDiffers)$/,

@@ -227,6 +227,7 @@ export const topics: readonly Topic[] = [
       productQueued: 'bad',
       productOver: 'warn',
       productDropped: 'warn',
+      seatsEnding: 'warn',
       productFull: 'warn',
       noUnits: 'warn',
       metricDiffers: 'warn',

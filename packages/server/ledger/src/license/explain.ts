@@ -116,7 +116,11 @@ export function explain(
       const verdict = judge(pool, asked)
       const isBehind =
         (verdict === 'free' || verdict === 'reused') && pool.queue.isBehind(pool, asked.priority, self)
-      tried.push(triedOf(pool, isBehind ? 'exhausted' : verdict))
+      const isDropped = !pool.listed && licenses.core.level >= TRUE_REFUSALS_LEVEL
+      tried.push({
+        ...triedOf(pool, isBehind ? 'exhausted' : verdict),
+        ...(isDropped && { total: 0, overdraft: 0 }),
+      })
       if (WAITABLE.includes(tried[tried.length - 1]!.outcome as LedgerCause)) {
         looked.push({ pool, limited: verdict === 'overMax' ? limitedBy(pool, asked) : undefined })
       }

@@ -10,6 +10,7 @@ import type { Seat } from './seat.ts'
 
 /** How long after the beginning of a lapse a timed grant may still end. */
 const GRACE_MS = 24 * HOUR_MS
+const MINUTE_MS = 60_000
 
 /** Why a timed grant is not extended without limit, and the cluster time beyond which it is not extended. */
 export interface Lapse {
@@ -35,6 +36,8 @@ export function lapseOf(licenses: Licenses, pool: Pool, units?: Seat, grant?: Gr
     if (lapse === undefined || untilMs < lapse.untilMs) lapse = { cause, untilMs }
   }
   consider(validity.state === 'expired' ? 'expired' : 'restricted', validity.lapsedMs)
+  // After a long stop, the key may have ended by the clocks, while the calendar still waits for their jump to be confirmed.
+  if (validity.clocksMs() >= validity.endMs) consider('expired', validity.lapsedMs ?? nowMs(licenses))
   consider('notInContract', grant?.lapsedMs)
   if (pool.lapsedMs !== undefined && isOverKey(licenses, pool))
     consider(pool.isCounted ? 'exhausted' : 'metricExceeded', pool.lapsedMs)
@@ -51,16 +54,28 @@ export function followLapses(licenses: Licenses, sinceMs = Number.POSITIVE_INFIN
   const { core, catalog, grants } = licenses
   if (core.level < SEAT_ENDS_LEVEL) return
   const now = nowMs(licenses)
-  const follow = (row: Pool | Grant, hasLapsed: boolean): void => {
-    const lapsedMs = hasLapsed ? Math.min(row.lapsedMs ?? sinceMs, now) : undefined
+  const follow = (row: Pool | Grant, hasLapsed: boolean, beganMs = sinceMs): void => {
+    const lapsedMs = hasLapsed ? Math.min(row.lapsedMs ?? beganMs, now) : undefined
     if (lapsedMs === row.lapsedMs) return
     row.lapsedMs = lapsedMs
     core.rows.mark(row)
   }
-  for (const pool of catalog.poolList) follow(pool, isOverKey(licenses, pool))
+  // A grant whose product is dropped while it is over its limit continues the pool's lapse.
   for (const grant of grants.table) {
-    if (grant.owner.session.keepsSeats) follow(grant, !isInKey(licenses, grant))
+    if (grant.owner.session.keepsSeats) follow(grant, !isInKey(licenses, grant), grant.pool.lapsedMs)
   }
+  for (const pool of catalog.poolList) follow(pool, isOverKey(licenses, pool))
+}
+
+/**
+ * Returns the wall-clock time beyond which the pool's timed grants are not extended, in whole minutes. Returns undefined if
+ * the pool has no such grant, or if the key covers the one that ends first.
+ */
+export function seatsLimitMs(licenses: Licenses, pool: Pool): number | undefined {
+  const { core, grants } = licenses
+  const first = pool.timedEnds.all()[0]
+  const lapse = first && lapseOf(licenses, pool, undefined, grants.table.get(first.order))
+  return lapse && Math.floor((core.wallMs + lapse.untilMs - core.timeMs) / MINUTE_MS) * MINUTE_MS
 }
 
 /** Returns true if a timed grant of the real ledger would lapse under the key and the rules of a preview's ledger. */

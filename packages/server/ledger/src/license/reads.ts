@@ -16,6 +16,7 @@ import { explain } from './explain.ts'
 import type { Grant } from './grant.ts'
 import { HOUR_MS } from './hours.ts'
 import { keptFromMs } from './keeping.ts'
+import { seatsLimitMs } from './lapses.ts'
 import { loanById } from './lend.ts'
 import type { Licenses } from './licenses.ts'
 import { missingUnits } from './missing-units.ts'
@@ -44,6 +45,7 @@ export const licenseList: Read<'license.list'> = ({ licenses }, { installation }
 function productView(licenses: Licenses, pool: Pool): ProductView {
   const { spec, peaks } = pool
   const used = pool.consumption
+  const seatsEndMs = seatsLimitMs(licenses, pool)
   const most = spec.nature === 'onDemand' ? pool.metricMax : pool.inForce
   return {
     product: pool.product,
@@ -69,6 +71,7 @@ function productView(licenses: Licenses, pool: Pool): ProductView {
     validity: licenses.validity.state,
     validUntil: licenses.validity.key?.validUntil ?? '',
     ...(!pool.listed && { isDropped: true }),
+    ...(seatsEndMs !== undefined && { seatsEndMs }),
   }
 }
 

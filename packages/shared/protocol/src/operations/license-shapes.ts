@@ -264,6 +264,10 @@ export const productView = struct({
     boolean,
     'The key no longer has the product. It is listed while somebody still has a unit of it.',
   ),
+  seatsEndMs: optional(
+    count,
+    'Only if the key no longer covers the seats of the product: the wall clock beyond which they are not extended.',
+  ),
 })
 
 export const grantView = struct({
