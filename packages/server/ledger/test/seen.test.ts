@@ -137,7 +137,7 @@ t.test("a site's share and the key are not replaced after a colleague's change",
   granted(admin.do({ op: 'site.add', site: 'recife', replace: false }))
   granted(admin.do({ ...share, min: 5, max: 8 }))
   const recall = (min: number) => admin.do({ ...share, min: 0, max: 0, seen: { min, max: 8 } })
-  t.match(recall(2), { cause: CHANGED, detail: { what: 'share', min: 5, max: 8 } })
+  t.match(recall(2), { cause: CHANGED, detail: { what: /^share$/, min: 5, max: 8 } })
   t.equal(outcome(recall(5)), 'ok')
 
   granted(world.install(keyBody(products, {}, { serial: 2 })))
@@ -196,7 +196,7 @@ t.test('a counter may move on under its dialog, but not back; a declaration may 
   granted(file('1', { state: 'open', protocol: '' }))
   t.match(file('2', { state: 'filed', protocol: '' }), {
     cause: CHANGED,
-    detail: { is: 'filed', protocol: '1' },
+    detail: { is: /^filed$/, protocol: '1' },
   })
   t.equal(outcome(file('2', { state: 'filed', protocol: '1' })), 'ok')
 })
