@@ -13,10 +13,10 @@ function run(t: Test, { action = 'remove', doctor = 'echo ok', hasSystemd = true
   for (const [name, text] of Object.entries(programs))
     writeFileSync(join(folder, name), `#!/bin/sh\n${text}\n`, { mode: 0o755 })
   const here = script
-    .replaceAll('/run/systemd/system', hasSystemd ? folder : join(folder, 'absent'))
-    .replaceAll('/etc/tranca', folder)
+    .replaceAll('/run/systemd/system', hasSystemd ? '.' : 'absent')
+    .replaceAll('/etc/tranca', '.')
   const env = { PATH: `${folder}:${process.env.PATH}`, LANG: lang }
-  const ended = spawnSync('sh', ['-c', here, 'prerm', action], { env, encoding: 'utf8' })
+  const ended = spawnSync('sh', ['-c', here, 'prerm', action], { cwd: folder, env, encoding: 'utf8' })
   t.equal(ended.status, 0)
   return ended
 }
