@@ -26,8 +26,11 @@ function tableOf(link: Locator): Promise<Shown> {
     const heads = [...box.querySelectorAll('thead th')].flatMap((head, at) =>
       head.querySelector('.hidden') ? [] : [{ title: head.textContent, at }],
     )
+    // A second line must not pass for the first value of a cell whose first line is empty.
+    const linesOf = (cell: Element) =>
+      cell.querySelector('.sub')?.textContent === cell.textContent ? ['', textOf(cell)] : [textOf(cell)]
     const rows = [...box.querySelectorAll('tbody tr')].map(({ children }) =>
-      heads.map(({ at }) => [textOf(children[at]!), ...tipsOf(children[at]!)].join(' ¦ ')),
+      heads.map(({ at }) => [...linesOf(children[at]!), ...tipsOf(children[at]!)].join(' ¦ ')),
     )
     const total = box.querySelectorAll('.paging > span b')[1]?.textContent.replace(/\D/g, '') ?? rows.length
     return { titles: heads.map(({ title }) => title), rows, total: Number(total) }
