@@ -107,7 +107,7 @@ export async function employeesOf(db: Db, customer: string): Promise<number | un
   return declared?.employees ?? undefined
 }
 
-/** The text that the page shows to a reader of this language, and that the copy by e-mail repeats. */
+/** Returns the terms of use that a reader of this language sees on the page, and gets as a copy by e-mail. */
 function textIn(texts: readonly EulaText[], language: Language): EulaText {
   return texts.find((one) => one.language === language) ?? texts[0]!
 }

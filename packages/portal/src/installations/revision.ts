@@ -6,12 +6,16 @@ import { digestOf, mustBeAsSeen } from '../versions.ts'
 import { lossOf } from './losses.ts'
 import { type InstallationRow, stateOf } from './state.ts'
 
-/** Changes with everything that a dialog about an installation shows, would write over, or would do a second time. */
+/** Returns a digest of the installation's state. It changes with everything that a dialog about the installation shows. */
 export async function revisionOf(db: Db, found: Found, nowMs: number): Promise<string> {
   return (await presentOf(db, found, nowMs)).revision
 }
 
-/** @throws HttpError `changedMeanwhile`, with the present state, cluster and units */
+/**
+ * Refuses an action if the installation has changed since its dialog showed the revision `seen`.
+ *
+ * @throws HttpError `changedMeanwhile`, with the installation's present state, cluster and units
+ */
 export async function mustHaveRevision(
   db: Db,
   found: Found,

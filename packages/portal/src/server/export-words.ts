@@ -13,7 +13,7 @@ type ListWords = { readonly [Name in keyof Lists]: Readonly<Record<string, Colum
 /** A cell that the page shows in two lines. */
 const twoLines = (first: string, second = ''): string => (second === '' ? first : `${first} (${second})`)
 
-/** The words of the pages for the export of each list, in the order of the page's columns. A column without words is left out. */
+/** Returns the column titles and cell texts of each list's CSV export, in the page's order. A column without an entry is not exported. */
 export function exportWords(
   language: Language,
   zone: string | undefined,

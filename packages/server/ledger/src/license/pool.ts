@@ -130,7 +130,10 @@ export class Pool implements Row, WaitQueue {
   readonly coolDowns = new Map<string, CoolDown>()
   /** The timers that may free license units of this pool. A refusal reports the earliest one as `earliestFreeMs`. */
   readonly dues = new Timers()
-  /** The ends of the pool's timed grants, which a refusal also considers for `earliestFreeMs`. They never fire. */
+  /**
+   * The ends of the pool's timed grants (seats, in the API), earliest first. The heap only sorts them, so that a refusal
+   * can say when a unit may become free. The owner's lease is what ends a grant.
+   */
   readonly timedEnds = new Timers()
   /**
    * The calendar time since which more units are in use than the license key allows. It may be outdated once the use
