@@ -9,7 +9,7 @@ const generators = [
   ...['advpl', 'dotnet', 'java', 'python'].map((name) => [`packages/client-${name}/dist/test/contract.js`]),
   ['packages/cli/dist/test/commands-page.js'],
   ['packages/server/health/dist/test/findings-page/pages.js'],
-  ['packages/testing/drills/dist/src/erp/careless/differences-main.js'],
+  ['packages/testing/testbed/dist/src/erp/careless/differences-main.js'],
   // With TRANCA_UPDATE, these tests write the tables of checks, limits and packages.
   ['packages/tools/distribution/dist/test/table-of-checks.test.js'],
   ['packages/server/node/dist/test/limits-page.test.js'],

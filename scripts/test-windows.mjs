@@ -68,7 +68,7 @@ const work = async () => {
 }
 await Promise.all(Array.from({ length: availableParallelism() }, work))
 if (words.length === 0) {
-  const drill = join(home, 'packages/testing/drills/dist/src/main.js')
+  const drill = join(home, 'packages/testing/testbed/dist/src/main.js')
   // Of two leaders that are killed one after the other, one runs on Windows.
   const args = [drill, 'mixed-systems', '--trials', isShort ? '2' : '6', '--election', '2000']
   const code = await foreground(process.execPath, args, { env: { ...env, TRANCA_WINDOWS: folder } })

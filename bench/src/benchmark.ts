@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { rerunInOwnNetwork } from '@tranca/drills/network/own-network'
+import { rerunInOwnNetwork } from '@tranca/testbed/network/own-network'
 import { checkWritable, UsageError } from '@tranca/tool'
 import { formatError } from '@tranca/tool/internal'
 import { adversityLines } from './adversity/print.ts'

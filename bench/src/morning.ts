@@ -1,7 +1,7 @@
 import { resolve } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { Lab } from '@tranca/drills/address/lab'
 import { outcomeOf } from '@tranca/observe'
+import { Lab } from '@tranca/testbed/address/lab'
 import { checkWritable, UsageError } from '@tranca/tool'
 import { formatError } from '@tranca/tool/internal'
 import { helpText, parseArguments } from './demo/arguments.ts'

@@ -1,6 +1,6 @@
 // Needs: time
-import type { Task } from '@tranca/drills/load/messages'
-import type { ManagedSystem } from '@tranca/drills/system'
+import type { Task } from '@tranca/testbed/load/messages'
+import type { ManagedSystem } from '@tranca/testbed/system'
 import t from 'tap'
 import { phases } from '../src/adversity/phases.ts'
 import { adversityLines } from '../src/adversity/print.ts'

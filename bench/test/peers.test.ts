@@ -3,12 +3,12 @@ import { spawnSync } from 'node:child_process'
 import { readFileSync, symlinkSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { parseArguments as parseDrill } from '@tranca/drills/arguments'
-import { runCommand } from '@tranca/drills/peers/command'
-import { PeerError } from '@tranca/drills/peers/errors'
-import { LoadProgram, parseReport } from '@tranca/drills/peers/load-program'
-import { gapLine } from '@tranca/drills/print'
-import { makePeerTls } from '@tranca/drills/tls'
+import { parseArguments as parseDrill } from '@tranca/testbed/arguments'
+import { runCommand } from '@tranca/testbed/peers/command'
+import { PeerError } from '@tranca/testbed/peers/errors'
+import { LoadProgram, parseReport } from '@tranca/testbed/peers/load-program'
+import { gapLine } from '@tranca/testbed/print'
+import { makePeerTls } from '@tranca/testbed/tls'
 import { UsageError } from '@tranca/tool'
 import t from 'tap'
 import { parseArguments } from '../src/measure/arguments.ts'
@@ -121,7 +121,7 @@ await t.test('a drill says before its first trial that a peer cannot be installe
     const found = spawnSync('sh', ['-c', `command -v ${name}`], { encoding: 'utf8' }).stdout.trim()
     symlinkSync(found, join(folder, name))
   }
-  const main = fileURLToPath(import.meta.resolve('@tranca/drills/main'))
+  const main = fileURLToPath(import.meta.resolve('@tranca/testbed/main'))
   // Neither etcd nor apt-get is on this path, whatever the machine has.
   const { status, stdout, stderr } = spawnSync(process.execPath, [main, 'kill-leader', '--peer', 'etcd'], {
     env: { PATH: folder },

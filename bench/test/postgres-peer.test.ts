@@ -1,7 +1,7 @@
 // Needs: postgres
-import { LoadProgram } from '@tranca/drills/peers/load-program'
-import type { PeerWork } from '@tranca/drills/peers/peer'
-import { makePeerTls } from '@tranca/drills/tls'
+import { LoadProgram } from '@tranca/testbed/peers/load-program'
+import type { PeerWork } from '@tranca/testbed/peers/peer'
+import { makePeerTls } from '@tranca/testbed/tls'
 import pg from 'pg'
 import t from 'tap'
 import { NAMESPACE, startTarget } from '../src/measure/cluster.ts'

@@ -16,7 +16,7 @@ const packages = (names) =>
  * @param {string} names paths below the source of the drills, with blanks between them
  * @returns {string[]}
  */
-const drills = (names) => names.split(' ').map((name) => `packages/testing/drills/src/${name}`)
+const drills = (names) => names.split(' ').map((name) => `packages/testing/testbed/src/${name}`)
 
 const consensus = packages('raft-ts/src storage/src node/src/replica node/src/peers node/src/duties')
 const core = [...consensus, ...packages('ledger/src protocol/src node/src client/src')]

@@ -6,7 +6,7 @@
 
 import { join } from 'node:path'
 import { build } from 'esbuild'
-import { buildRelease } from '../../packages/testing/drills/dist/src/earlier-build.js'
+import { buildRelease } from '../../packages/testing/testbed/dist/src/earlier-build.js'
 import { home } from '../prepare.mjs'
 
 const COMMIT = '79a8ab32'

@@ -1,7 +1,7 @@
-import { disksOf } from '@tranca/drills/disks/disks-of'
-import { networkOf } from '@tranca/drills/network/network-of'
-import type { Need } from '@tranca/drills/scenarios/scenario'
-import type { ManagedSystem } from '@tranca/drills/system'
+import { disksOf } from '@tranca/testbed/disks/disks-of'
+import { networkOf } from '@tranca/testbed/network/network-of'
+import type { Need } from '@tranca/testbed/scenarios/scenario'
+import type { ManagedSystem } from '@tranca/testbed/system'
 
 export interface Scene {
   readonly system: ManagedSystem

@@ -1,6 +1,6 @@
-import { verdictLines } from '@tranca/drills/print'
-import { millis, table, whole } from '@tranca/drills/text'
 import { counted } from '@tranca/observe'
+import { verdictLines } from '@tranca/testbed/print'
+import { millis, table, whole } from '@tranca/testbed/text'
 import type { AdversityResult } from './result.ts'
 
 export const columns = ['phase', 's', 'a second', 'p50 ms', 'p99 ms', 'p99.9 ms', 'silence ms', 'errors']

@@ -1,8 +1,8 @@
 import { Histogram, type Quantiles } from '@tranca/drill/internal'
-import type { AnswerTimes, Task } from '@tranca/drills/load/messages'
-import type { Machine } from '@tranca/drills/machine'
-import { silencesOf, type Window } from '@tranca/drills/silence'
-import type { ScenarioVerdict } from '@tranca/drills/verdict'
+import type { AnswerTimes, Task } from '@tranca/testbed/load/messages'
+import type { Machine } from '@tranca/testbed/machine'
+import { silencesOf, type Window } from '@tranca/testbed/silence'
+import type { ScenarioVerdict } from '@tranca/testbed/verdict'
 
 /** What the clients saw in one phase. */
 export interface PhaseResult extends Window {

@@ -1,8 +1,6 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { type PortChoice, softHardlockFolder, startDevCluster } from '@tranca/dev-cluster'
-import type { Lab } from '@tranca/drills/address/lab'
-import { whole } from '@tranca/drills/text'
 import { writeHistory } from '@tranca/history-checker'
 import {
   type AuditReport,
@@ -13,6 +11,8 @@ import {
   outcomeOf,
   untilExpired,
 } from '@tranca/observe'
+import type { Lab } from '@tranca/testbed/address/lab'
+import { whole } from '@tranca/testbed/text'
 import { startDevGateway } from 'tranca/dev-gateway'
 import { limits } from '../limits.ts'
 import { type RunResult, runWorkload } from '../workload/run.ts'

@@ -1,4 +1,4 @@
-import { whole } from '@tranca/drills/text'
+import { whole } from '@tranca/testbed/text'
 import type { Progress } from '../workload/run.ts'
 
 /** The output of the display, such as `process.stdout`. */

@@ -1,5 +1,5 @@
-import { table, whole } from '@tranca/drills/text'
 import { doneAs, type History, type LicenseState } from '@tranca/observe'
+import { table, whole } from '@tranca/testbed/text'
 
 const nothing = { taken: 0, shared: 0, units: new Set<number>() }
 

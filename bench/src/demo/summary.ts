@@ -1,4 +1,3 @@
-import { millis, table, whole } from '@tranca/drills/text'
 import {
   type AuditReport,
   counted,
@@ -8,6 +7,7 @@ import {
   outcomeOf,
   rules,
 } from '@tranca/observe'
+import { millis, table, whole } from '@tranca/testbed/text'
 import type { RunResult } from '../workload/run.ts'
 import type { FailoverReport } from './failover.ts'
 import { licenseReportLines } from './license-report.ts'

@@ -1,4 +1,4 @@
-import { killLeader } from '@tranca/drills/scenarios/kill-leader'
+import { killLeader } from '@tranca/testbed/scenarios/kill-leader'
 import { runAdversity } from '../adversity/run.ts'
 import { type Figure, medianWithSpread, type Part } from './figure.ts'
 import { etcdSilence, otherClients, silences, strike } from './silences.ts'

@@ -1,4 +1,4 @@
-import { median } from '@tranca/drills/median'
+import { median } from '@tranca/testbed/median'
 
 /** One row of the headline table. */
 export interface Figure {

@@ -1,8 +1,8 @@
-import { drillMover, type Mover, type Row } from '@tranca/drills/address/address'
-import { faults } from '@tranca/drills/address/faults'
-import type { Client } from '@tranca/drills/address/watcher'
-import { median } from '@tranca/drills/median'
-import { powerOff, pullCable } from '@tranca/drills/scenarios/lose-machine'
+import { drillMover, type Mover, type Row } from '@tranca/testbed/address/address'
+import { faults } from '@tranca/testbed/address/faults'
+import type { Client } from '@tranca/testbed/address/watcher'
+import { median } from '@tranca/testbed/median'
+import { powerOff, pullCable } from '@tranca/testbed/scenarios/lose-machine'
 import { type Figure, medianWithSpread, type Part, type PartOptions } from './figure.ts'
 import { etcdSilence, otherClients, silences, strike } from './silences.ts'
 

@@ -1,5 +1,5 @@
 import { colors, document, escaped, fixed, text } from '@tranca/drill/internal'
-import { millis, table, whole } from '@tranca/drills/text'
+import { millis, table, whole } from '@tranca/testbed/text'
 import type { Figure } from './figure.ts'
 import type { HeadlineResult } from './headline.ts'
 

@@ -1,5 +1,5 @@
-import { median } from '@tranca/drills/median'
-import type { RivalName } from '@tranca/drills/peers/peer'
+import { median } from '@tranca/testbed/median'
+import type { RivalName } from '@tranca/testbed/peers/peer'
 import { startTarget } from '../measure/cluster.ts'
 import { comparePeers } from '../peers/compare.ts'
 import type { PeerRowResult, SideRound } from '../peers/result.ts'

@@ -1,5 +1,5 @@
 import { parseAddress } from '@tranca/client/internal'
-import { type PeerName, peerNames } from '@tranca/drills/peers/peer'
+import { type PeerName, peerNames } from '@tranca/testbed/peers/peer'
 import { number, readArguments, UsageError, wholeNumber } from '@tranca/tool'
 import { peerRows, rowsFor } from '../peers/rows.ts'
 import { experimentFamilies, experimentIds } from './experiments.ts'

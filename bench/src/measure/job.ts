@@ -1,5 +1,5 @@
 import type { HistogramData } from '@tranca/drill/internal'
-import type { TlsFiles } from '@tranca/drills/tls'
+import type { TlsFiles } from '@tranca/testbed/tls'
 import type { ClientConfig } from 'pg'
 import type { HttpPlaces } from '../http/places.ts'
 

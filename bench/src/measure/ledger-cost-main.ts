@@ -1,7 +1,7 @@
-import { issueBenchKey, products } from '@tranca/drills/license-key'
 import { type ClientCommand, Ledger, type Result } from '@tranca/ledger'
 import { canonicalize } from '@tranca/license-key'
 import type { CommandRequest, ResultOf } from '@tranca/protocol'
+import { issueBenchKey, products } from '@tranca/testbed/license-key'
 import type { LedgerCost } from './ledger-cost.ts'
 
 const PAIRS_PER_ROUND = 10_000

@@ -1,5 +1,5 @@
 import { connect, type Session } from '@tranca/client'
-import { readTls } from '@tranca/drills/tls'
+import { readTls } from '@tranca/testbed/tls'
 import type { JobPart, LoadAnswer, LoadCommand } from './job.ts'
 import { limits } from './limits.ts'
 import { Meter } from './meter.ts'

@@ -1,6 +1,6 @@
 import { type Admin, openAdmin } from '@tranca/client'
-import { request } from '@tranca/drills/http/request'
-import { readTls, type TlsFiles } from '@tranca/drills/tls'
+import { request } from '@tranca/testbed/http/request'
+import { readTls, type TlsFiles } from '@tranca/testbed/tls'
 import { cpuSecondsOf, machineCpuSeconds } from '@tranca/tool'
 
 /** One node of the cluster during a row. `undefined`: not known, because the node runs on another machine. */

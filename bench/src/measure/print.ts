@@ -1,4 +1,4 @@
-import { millis, table, whole } from '@tranca/drills/text'
+import { millis, table, whole } from '@tranca/testbed/text'
 import { peerLines } from '../peers/print.ts'
 import { growthLines } from './growth/print.ts'
 import { memberDownLines, startLines } from './recovery/print.ts'

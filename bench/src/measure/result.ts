@@ -1,4 +1,4 @@
-import type { Machine } from '@tranca/drills/machine'
+import type { Machine } from '@tranca/testbed/machine'
 import type { PeerResult } from '../peers/result.ts'
 import type { GrowthRow } from './growth/growth.ts'
 import type { LedgerCost } from './ledger-cost.ts'

@@ -1,5 +1,5 @@
-import { thisMachine } from '@tranca/drills/machine'
-import { median } from '@tranca/drills/median'
+import { thisMachine } from '@tranca/testbed/machine'
+import { median } from '@tranca/testbed/median'
 import { comparePeers } from '../peers/compare.ts'
 import type { PeerResult } from '../peers/result.ts'
 import { peerRows } from '../peers/rows.ts'

@@ -1,5 +1,5 @@
 import { document, escaped, type Line, linePlot, table } from '@tranca/drill/internal'
-import { millis, whole } from '@tranca/drills/text'
+import { millis, whole } from '@tranca/testbed/text'
 import { resultLines } from '../measure/print.ts'
 import type { BenchResult, RowResult } from '../measure/result.ts'
 import { clientsText } from '../measure/rows.ts'

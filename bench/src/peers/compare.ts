@@ -1,17 +1,17 @@
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
-import { median } from '@tranca/drills/median'
-import { installPeer } from '@tranca/drills/peers/install'
-import { LoadProgram } from '@tranca/drills/peers/load-program'
+import { median } from '@tranca/testbed/median'
+import { installPeer } from '@tranca/testbed/peers/install'
+import { LoadProgram } from '@tranca/testbed/peers/load-program'
 import {
   LOAD_TLS,
   type Peer,
   type PeerName,
   type PeerServers,
   type RivalName,
-} from '@tranca/drills/peers/peer'
-import { makePeerTls, type TlsFiles, tlsToEnv } from '@tranca/drills/tls'
+} from '@tranca/testbed/peers/peer'
+import { makePeerTls, type TlsFiles, tlsToEnv } from '@tranca/testbed/tls'
 import { cpuSecondsOf } from '@tranca/tool'
 import { NAMESPACE, type Target } from '../measure/cluster.ts'
 import { Load, LoadPool } from '../measure/load.ts'

@@ -1,5 +1,5 @@
-import { median } from '@tranca/drills/median'
-import { millis, table, whole } from '@tranca/drills/text'
+import { median } from '@tranca/testbed/median'
+import { millis, table, whole } from '@tranca/testbed/text'
 import type { PeerResult, PeerRowResult, SideRound } from './result.ts'
 
 /** The tables of the comparison, for people. */

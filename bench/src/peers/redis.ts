@@ -1,13 +1,13 @@
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { choosePorts } from '@tranca/dev-cluster'
-import { runCommand } from '@tranca/drills/peers/command'
-import { limits } from '@tranca/drills/peers/limits'
-import { isBuilt } from '@tranca/drills/peers/load-source'
-import { LOAD_TLS, type Peer } from '@tranca/drills/peers/peer'
-import { answersOn } from '@tranca/drills/peers/probe'
-import { PeerServer } from '@tranca/drills/peers/server'
-import { tlsToEnv } from '@tranca/drills/tls'
+import { runCommand } from '@tranca/testbed/peers/command'
+import { limits } from '@tranca/testbed/peers/limits'
+import { isBuilt } from '@tranca/testbed/peers/load-source'
+import { LOAD_TLS, type Peer } from '@tranca/testbed/peers/peer'
+import { answersOn } from '@tranca/testbed/peers/probe'
+import { PeerServer } from '@tranca/testbed/peers/server'
+import { tlsToEnv } from '@tranca/testbed/tls'
 
 /**
  * One server that writes to disk before it answers. A user might choose it instead of a cluster. The clients use

@@ -1,5 +1,5 @@
 import type { Quantiles } from '@tranca/drill/internal'
-import type { RivalName } from '@tranca/drills/peers/peer'
+import type { RivalName } from '@tranca/testbed/peers/peer'
 import type { PeerRow } from './rows.ts'
 
 /** The results of one side in one round. */

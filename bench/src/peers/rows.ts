@@ -1,4 +1,4 @@
-import type { PeerName, PeerWork } from '@tranca/drills/peers/peer'
+import type { PeerName, PeerWork } from '@tranca/testbed/peers/peer'
 import { peers } from './peers.ts'
 import type { Language } from './postgres/languages.ts'
 

@@ -1,8 +1,8 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { type Admin, connect, openAdmin, type Session } from '@tranca/client'
-import { products } from '@tranca/drills/license-key'
-import { median } from '@tranca/drills/median'
-import { readTls } from '@tranca/drills/tls'
+import { products } from '@tranca/testbed/license-key'
+import { median } from '@tranca/testbed/median'
+import { readTls } from '@tranca/testbed/tls'
 import { NAMESPACE, type Protection, startTarget } from '../measure/cluster.ts'
 
 const ROUNDS = 5

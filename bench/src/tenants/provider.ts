@@ -2,9 +2,9 @@
 import { execFile } from 'node:child_process'
 import { setTimeout as delay } from 'node:timers/promises'
 import { connect, type Session } from '@tranca/client'
-import { BIN, GatewayProcesses } from '@tranca/drills/http/gateways'
-import { request } from '@tranca/drills/http/request'
-import { readTls, tlsToEnv } from '@tranca/drills/tls'
+import { BIN, GatewayProcesses } from '@tranca/testbed/http/gateways'
+import { request } from '@tranca/testbed/http/request'
+import { readTls, tlsToEnv } from '@tranca/testbed/tls'
 import type { OwnTarget } from '../measure/cluster.ts'
 
 /** An administrator's `doctor` and the alarm jobs of three members, which read the same, each run once a minute. */

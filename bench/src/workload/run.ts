@@ -1,5 +1,5 @@
-import { classify } from '@tranca/drills/load/classify'
 import { type History, Recorder } from '@tranca/observe'
+import { classify } from '@tranca/testbed/load/classify'
 import { limits } from '../limits.ts'
 import { ApplicationServer } from './application-server.ts'
 import { DbAccess } from './dbaccess.ts'

@@ -1,6 +1,6 @@
 import { createInterface } from 'node:readline'
 import { setTimeout as after } from 'node:timers/promises'
-import type { Act, Step } from '@tranca/drills/erp/drivers/protocol'
+import type { Act, Step } from '@tranca/testbed/erp/drivers/protocol'
 import { Connection, type Engine } from './advpl/database.ts'
 import { ApplicationServer } from './advpl/server.ts'
 import type { Thread } from './advpl/thread.ts'

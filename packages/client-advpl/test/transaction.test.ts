@@ -1,8 +1,8 @@
 // Needs: kit, databases
 // Numbers inside the database transaction, against a cluster, PostgreSQL, and MariaDB at the level of DBAccess.
 import { connect } from '@tranca/client'
-import { MariaDb } from '@tranca/drills/mariadb'
-import { Postgres } from '@tranca/drills/postgres'
+import { MariaDb } from '@tranca/testbed/mariadb'
+import { Postgres } from '@tranca/testbed/postgres'
 import { type Manual, todaysManual, tryOldSample } from '@tranca/tool/last-manual'
 import t, { type Test } from 'tap'
 import { Connection, type Engine } from './advpl/database.ts'

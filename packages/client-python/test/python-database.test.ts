@@ -3,9 +3,9 @@ import { execFile } from 'node:child_process'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { startDevCluster } from '@tranca/dev-cluster'
-import { clientFolder, SYSTEM_PYTHON } from '@tranca/drills/erp/tryton/installation'
-import { MariaDb } from '@tranca/drills/mariadb'
-import { Postgres } from '@tranca/drills/postgres'
+import { clientFolder, SYSTEM_PYTHON } from '@tranca/testbed/erp/tryton/installation'
+import { MariaDb } from '@tranca/testbed/mariadb'
+import { Postgres } from '@tranca/testbed/postgres'
 import t from 'tap'
 
 t.setTimeout(600_000)

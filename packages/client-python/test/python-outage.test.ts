@@ -1,7 +1,7 @@
 // Needs: cluster, python, time
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { outageLines, runThroughOutage } from '@tranca/drills/outage'
+import { outageLines, runThroughOutage } from '@tranca/testbed/outage'
 import t from 'tap'
 
 const folder = fileURLToPath(new URL('../../', import.meta.url))

@@ -1,5 +1,5 @@
 import { connect, type Session } from '@tranca/client'
-import { readTls } from '@tranca/drills/tls'
+import { readTls } from '@tranca/testbed/tls'
 import { limits } from '../limits.ts'
 import type { FillCommand } from './stock.ts'
 

@@ -1,4 +1,4 @@
-import { millis, table, whole } from '@tranca/drills/text'
+import { millis, table, whole } from '@tranca/testbed/text'
 import type { GrowthRow } from './growth.ts'
 
 const MIB = 1024 * 1024

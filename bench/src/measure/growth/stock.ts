@@ -1,4 +1,4 @@
-import type { TlsFiles } from '@tranca/drills/tls'
+import type { TlsFiles } from '@tranca/testbed/tls'
 
 /** The objects with which a cluster is filled, to measure their cost while nobody uses them. */
 export const stockKinds = ['locks-held', 'sessions-idle', 'sequences-kept'] as const

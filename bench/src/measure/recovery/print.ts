@@ -1,4 +1,4 @@
-import { table, whole } from '@tranca/drills/text'
+import { table, whole } from '@tranca/testbed/text'
 import type { MemberDownRow } from './member-down.ts'
 import type { StartRow } from './restart.ts'
 

@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto'
 import { connect, type Socket } from 'node:net'
 import { connect as connectTls } from 'node:tls'
-import { readTls, type TlsFiles } from '@tranca/drills/tls'
+import { readTls, type TlsFiles } from '@tranca/testbed/tls'
 
 export type Json = Readonly<Record<string, unknown>>
 

@@ -1,4 +1,4 @@
-import { products } from '@tranca/drills/license-key'
+import { products } from '@tranca/testbed/license-key'
 import type { HttpPlaces } from '../../http/places.ts'
 import { limits } from '../limits.ts'
 import { HttpProgram, type Json } from './http-program.ts'

@@ -1,5 +1,5 @@
 import type { Grant } from '@tranca/client'
-import { hotUnits, hotUsers, products } from '@tranca/drills/license-key'
+import { hotUnits, hotUsers, products } from '@tranca/testbed/license-key'
 import type { Work } from './work.ts'
 
 /** The users of one client. They take turns, so each check-out belongs to another user. */

@@ -1,6 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import type { Grant } from '@tranca/client'
-import { products } from '@tranca/drills/license-key'
+import { products } from '@tranca/testbed/license-key'
 import type { Work } from './work.ts'
 
 /** What the application does for one request. */

@@ -1,11 +1,11 @@
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { choosePorts } from '@tranca/dev-cluster'
-import { limits } from '@tranca/drills/peers/limits'
-import { LOAD_TLS, type Peer } from '@tranca/drills/peers/peer'
-import { answersOn } from '@tranca/drills/peers/probe'
-import { PeerServer } from '@tranca/drills/peers/server'
-import { tlsToEnv } from '@tranca/drills/tls'
+import { limits } from '@tranca/testbed/peers/limits'
+import { LOAD_TLS, type Peer } from '@tranca/testbed/peers/peer'
+import { answersOn } from '@tranca/testbed/peers/probe'
+import { PeerServer } from '@tranca/testbed/peers/server'
+import { tlsToEnv } from '@tranca/testbed/tls'
 import { frameOf, REQUEST_SIZE } from './frames.ts'
 
 const programOf = (name: string): string => fileURLToPath(new URL(name, import.meta.url))

@@ -1,5 +1,5 @@
 import type { Socket } from 'node:net'
-import { limits } from '@tranca/drills/peers/limits'
+import { limits } from '@tranca/testbed/peers/limits'
 import { ANSWER_SIZE, frameOf } from './frames.ts'
 import type { Segment } from './segment.ts'
 

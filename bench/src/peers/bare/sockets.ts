@@ -1,8 +1,8 @@
 import { once } from 'node:events'
 import * as net from 'node:net'
 import * as tls from 'node:tls'
-import { LOAD_TLS } from '@tranca/drills/peers/peer'
-import { readTls, tlsFromEnv } from '@tranca/drills/tls'
+import { LOAD_TLS } from '@tranca/testbed/peers/peer'
+import { readTls, tlsFromEnv } from '@tranca/testbed/tls'
 
 const HOST = '127.0.0.1'
 const contents = readTls(tlsFromEnv(LOAD_TLS))

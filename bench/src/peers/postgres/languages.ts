@@ -1,6 +1,6 @@
 import { fileURLToPath } from 'node:url'
-import { javaProgram } from '@tranca/drills/erp/drivers/programs'
-import { installPackages } from '@tranca/drills/peers/install'
+import { javaProgram } from '@tranca/testbed/erp/drivers/programs'
+import { installPackages } from '@tranca/testbed/peers/install'
 
 export interface Program {
   readonly command: readonly string[]

@@ -1,10 +1,10 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
-import { PeerError } from '@tranca/drills/peers/errors'
-import { limits } from '@tranca/drills/peers/limits'
-import type { Peer } from '@tranca/drills/peers/peer'
-import { Postgres } from '@tranca/drills/postgres'
-import { readTls, type TlsFiles } from '@tranca/drills/tls'
+import { PeerError } from '@tranca/testbed/peers/errors'
+import { limits } from '@tranca/testbed/peers/limits'
+import type { Peer } from '@tranca/testbed/peers/peer'
+import { Postgres } from '@tranca/testbed/postgres'
+import { readTls, type TlsFiles } from '@tranca/testbed/tls'
 import { CREATE_DOCUMENTS } from './documents.ts'
 
 const TABLES = `CREATE TABLE counter (name text PRIMARY KEY, value bigint NOT NULL);

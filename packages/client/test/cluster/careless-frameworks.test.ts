@@ -3,9 +3,9 @@
 // all languages share.
 import { AsyncLocalStorage, AsyncResource } from 'node:async_hooks'
 import { type Connector, checkDatabase } from '@tranca/client'
-import { FaultProxy } from '@tranca/drills/erp/careless/fault-proxy'
-import { MariaDb } from '@tranca/drills/mariadb'
-import { Postgres } from '@tranca/drills/postgres'
+import { FaultProxy } from '@tranca/testbed/erp/careless/fault-proxy'
+import { MariaDb } from '@tranca/testbed/mariadb'
+import { Postgres } from '@tranca/testbed/postgres'
 import { freePorts } from '@tranca/tool/free-ports'
 import { until } from '@tranca/tool/until'
 import knex from 'knex'

@@ -1,8 +1,8 @@
 // Needs: postgres, time
 import { fileURLToPath } from 'node:url'
 import { Connector } from '@tranca/client'
-import { outageLines, runThroughOutage } from '@tranca/drills/outage'
-import { Postgres } from '@tranca/drills/postgres'
+import { outageLines, runThroughOutage } from '@tranca/testbed/outage'
+import { Postgres } from '@tranca/testbed/postgres'
 import { freePorts } from '@tranca/tool/free-ports'
 import t from 'tap'
 

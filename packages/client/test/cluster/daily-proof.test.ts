@@ -6,9 +6,9 @@ import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { connect } from '@tranca/client'
 import { startDevCluster } from '@tranca/dev-cluster'
-import { MariaDb } from '@tranca/drills/mariadb'
-import { Postgres } from '@tranca/drills/postgres'
 import { counterKey } from '@tranca/protocol'
+import { MariaDb } from '@tranca/testbed/mariadb'
+import { Postgres } from '@tranca/testbed/postgres'
 import t from 'tap'
 
 t.setTimeout(800_000)

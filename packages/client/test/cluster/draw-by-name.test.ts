@@ -1,7 +1,7 @@
 // Needs: postgres
 import { Connector, type Query } from '@tranca/client'
 import { startDevCluster } from '@tranca/dev-cluster'
-import { Postgres } from '@tranca/drills/postgres'
+import { Postgres } from '@tranca/testbed/postgres'
 import t from 'tap'
 import { sequenceOf } from '../../src/database/named-sequence.ts'
 import type { Caller } from '../../src/session/caller.ts'

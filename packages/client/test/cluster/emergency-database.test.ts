@@ -13,10 +13,10 @@ import {
   type WireHandlers,
 } from '@tranca/client'
 import { tlsTransport } from '@tranca/client/internal'
-import { findingsOf } from '@tranca/drills/erp/going-back/reports'
-import { Postgres } from '@tranca/drills/postgres'
-import { Rig } from '@tranca/drills/rig'
 import { dayOf, formatKeyFile, generateKeyPair, signKey } from '@tranca/license-key'
+import { findingsOf } from '@tranca/testbed/erp/going-back/reports'
+import { Postgres } from '@tranca/testbed/postgres'
+import { Rig } from '@tranca/testbed/rig'
 import t from 'tap'
 
 t.setTimeout(600_000)

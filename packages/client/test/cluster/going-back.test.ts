@@ -3,9 +3,9 @@
 
 import { connect } from '@tranca/client'
 import { startDevCluster } from '@tranca/dev-cluster'
-import { condaFolder } from '@tranca/drills/conda'
-import { MariaDb } from '@tranca/drills/mariadb'
-import { Postgres } from '@tranca/drills/postgres'
+import { condaFolder } from '@tranca/testbed/conda'
+import { MariaDb } from '@tranca/testbed/mariadb'
+import { Postgres } from '@tranca/testbed/postgres'
 import { until } from '@tranca/tool/until'
 import t, { type Test } from 'tap'
 

@@ -2,7 +2,7 @@
 // Many numbers in one transaction. The drill `careless` has the cases that all clients share.
 import { connect, type Query } from '@tranca/client'
 import { startDevCluster } from '@tranca/dev-cluster'
-import { Postgres } from '@tranca/drills/postgres'
+import { Postgres } from '@tranca/testbed/postgres'
 import pg from 'pg'
 import t, { type Test } from 'tap'
 import { committedNumbers } from '../../src/database/committed-numbers.ts'

@@ -3,7 +3,7 @@
 import { connect, openAdmin, type Query, type Session } from '@tranca/client'
 import { systemClock } from '@tranca/client/internal'
 import { startDevCluster } from '@tranca/dev-cluster'
-import { Postgres } from '@tranca/drills/postgres'
+import { Postgres } from '@tranca/testbed/postgres'
 import { until } from '@tranca/tool/until'
 import pg from 'pg'
 import t, { type Test } from 'tap'

@@ -2,8 +2,8 @@
 // Programs that begin and end their transactions themselves, and numbers that fail, on PostgreSQL and MariaDB.
 import { Connector, type DrawnNumber, type Numbers } from '@tranca/client'
 import { startDevCluster } from '@tranca/dev-cluster'
-import { MariaDb } from '@tranca/drills/mariadb'
-import { Postgres } from '@tranca/drills/postgres'
+import { MariaDb } from '@tranca/testbed/mariadb'
+import { Postgres } from '@tranca/testbed/postgres'
 import t, { type Test } from 'tap'
 
 t.setTimeout(600_000)

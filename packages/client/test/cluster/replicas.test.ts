@@ -3,8 +3,8 @@
 import { connect } from '@tranca/client'
 import { dialects } from '@tranca/client/internal'
 import { startDevCluster } from '@tranca/dev-cluster'
-import { MariaDb } from '@tranca/drills/mariadb'
-import { Postgres } from '@tranca/drills/postgres'
+import { MariaDb } from '@tranca/testbed/mariadb'
+import { Postgres } from '@tranca/testbed/postgres'
 import { until } from '@tranca/tool/until'
 import t, { type Test } from 'tap'
 

@@ -5,9 +5,9 @@ import { once } from 'node:events'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { Connector, checkDatabase, type Draw, type Draws, type Numbers } from '@tranca/client'
-import type { Fault } from '@tranca/drills/erp/careless/cases'
-import { MariaDb } from '@tranca/drills/mariadb'
-import { Postgres } from '@tranca/drills/postgres'
+import type { Fault } from '@tranca/testbed/erp/careless/cases'
+import { MariaDb } from '@tranca/testbed/mariadb'
+import { Postgres } from '@tranca/testbed/postgres'
 import t from 'tap'
 import {
   adaptersOf,

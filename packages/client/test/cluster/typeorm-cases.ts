@@ -2,11 +2,15 @@
 import { createRequire } from 'node:module'
 import { join } from 'node:path'
 import { drawInTypeOrm, drawManyInTypeOrm } from '@tranca/client'
-import type { Fault } from '@tranca/drills/erp/careless/cases'
-import { measureDocuments } from '@tranca/drills/erp/document-cost'
-import { type LoggingServer, openLoggingMariaDb, openLoggingPostgres } from '@tranca/drills/erp/statement-log'
-import type { MariaDb } from '@tranca/drills/mariadb'
-import { Postgres } from '@tranca/drills/postgres'
+import type { Fault } from '@tranca/testbed/erp/careless/cases'
+import { measureDocuments } from '@tranca/testbed/erp/document-cost'
+import {
+  type LoggingServer,
+  openLoggingMariaDb,
+  openLoggingPostgres,
+} from '@tranca/testbed/erp/statement-log'
+import type { MariaDb } from '@tranca/testbed/mariadb'
+import { Postgres } from '@tranca/testbed/postgres'
 import { until } from '@tranca/tool/until'
 import type { Test } from 'tap'
 import { fail, openErp } from './stack-site.ts'

@@ -2,8 +2,8 @@
 // The application's converters for types, and work that returns before its statements have ended.
 import { Connector, checkDatabase, type Numbers } from '@tranca/client'
 import { startDevCluster } from '@tranca/dev-cluster'
-import { MariaDb } from '@tranca/drills/mariadb'
-import { Postgres } from '@tranca/drills/postgres'
+import { MariaDb } from '@tranca/testbed/mariadb'
+import { Postgres } from '@tranca/testbed/postgres'
 import knex from 'knex'
 import { Sequelize } from 'sequelize'
 import t, { type Test } from 'tap'

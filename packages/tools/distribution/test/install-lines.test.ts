@@ -1,5 +1,5 @@
 import { join } from 'node:path'
-import { stepsOf } from '@tranca/drills/transcript'
+import { stepsOf } from '@tranca/testbed/transcript'
 import t from 'tap'
 import {
   debianLines,

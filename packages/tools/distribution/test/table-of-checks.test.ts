@@ -1,10 +1,10 @@
 // Needs: time
 // The table of checks leaves nothing out. `TRANCA_UPDATE=1` writes its copy in docs/testing.md anew.
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
-import { parseArguments } from '@tranca/drills/arguments'
-import { checkChoice, readOptions } from '@tranca/drills/drill-options'
-import { allDrills } from '@tranca/drills/drills'
-import { scenarios } from '@tranca/drills/scenarios/index'
+import { parseArguments } from '@tranca/testbed/arguments'
+import { checkChoice, readOptions } from '@tranca/testbed/drill-options'
+import { allDrills } from '@tranca/testbed/drills'
+import { scenarios } from '@tranca/testbed/scenarios/index'
 import t from 'tap'
 
 interface Check {

@@ -1,4 +1,4 @@
-import { missingLine, stepsOf } from '@tranca/drills/transcript'
+import { missingLine, stepsOf } from '@tranca/testbed/transcript'
 import t from 'tap'
 
 t.test('the commands of a page, with their machines and output', (t) => {

@@ -1,5 +1,5 @@
+import { Histogram } from '@prometheus-io/client'
 import type { Sentence } from '@tranca/tool/sentences'
-import { Histogram } from 'prom-client'
 import type { NodeContext } from '../parts/context.ts'
 import type { Part } from '../parts/part.ts'
 import type { Leadership, ReplicaPorts } from '../replica/replica.ts'

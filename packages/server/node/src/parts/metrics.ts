@@ -1,4 +1,4 @@
-import { Counter, Gauge, Registry } from 'prom-client'
+import { Counter, Gauge, Registry } from '@prometheus-io/client'
 import type { Restriction } from '../security/rights.ts'
 import { VERSION } from '../version.ts'
 import { measureProcess } from './process-metrics.ts'

@@ -1,14 +1,14 @@
 import { monitorEventLoopDelay } from 'node:perf_hooks'
-import { collectDefaultMetrics, Gauge, type Registry } from 'prom-client'
+import { collectDefaultMetrics, Gauge, type Registry } from '@prometheus-io/client'
 
 const PREFIX = 'tranca_'
 /**
- * The interval for sampling the event loop delay. Each sample wakes the process. With prom-client's default of 10 ms,
+ * The interval for sampling the event loop delay. Each sample wakes the process. With the library's default of 10 ms,
  * samples cause half of the wake-ups of an idle member.
  */
 const SAMPLE_MS = 100
 /**
- * A very long interval for prom-client's own sampling of the event loop delay, because that sampling cannot be
+ * A very long interval for the library's own sampling of the event loop delay, because that sampling cannot be
  * disabled. Its results are not used, because they count the sampling interval as part of the delay.
  */
 const UNUSED_SAMPLE_MS = 600_000
@@ -16,7 +16,7 @@ const UNUSED_SAMPLE_MS = 600_000
 /** Registers the metrics of the process itself: memory, processor and event loop. */
 export function measureProcess(register: Registry): void {
   collectDefaultMetrics({ register, prefix: PREFIX, eventLoopMonitoringPrecision: UNUSED_SAMPLE_MS })
-  // Remove three of prom-client's default gauges, because their `_total` suffix wrongly suggests a counter. Its other
+  // Remove three of the library's default gauges, because their `_total` suffix wrongly suggests a counter. Its other
   // gauges give the same numbers, split by type.
   for (const what of ['handles', 'requests', 'resources']) {
     register.removeSingleMetric(`${PREFIX}nodejs_active_${what}_total`)

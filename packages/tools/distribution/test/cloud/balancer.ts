@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { cpSync, readFileSync, writeFileSync } from 'node:fs'
-import { stepsOf } from '@tranca/drills/transcript'
+import { stepsOf } from '@tranca/testbed/transcript'
 import { runStep } from '../package/follow.ts'
 import { Administrator } from '../production/administrator.ts'
 import { OUTSIDE } from '../production/outside.ts'

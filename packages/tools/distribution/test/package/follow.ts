@@ -1,4 +1,4 @@
-import { missingLine, type Step } from '@tranca/drills/transcript'
+import { missingLine, type Step } from '@tranca/testbed/transcript'
 import type { Machines } from './machines.ts'
 
 /** A step may come before the cluster has noticed the one before. */

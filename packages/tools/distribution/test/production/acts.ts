@@ -1,4 +1,4 @@
-import { releases } from '@tranca/drills/earlier-build'
+import { releases } from '@tranca/testbed/earlier-build'
 import type { Administrator } from './administrator.ts'
 import { type AlarmOptions, playAlarms } from './alarms.ts'
 import { loseAllWithCopies, storePackages } from './backup-store.ts'

@@ -1,6 +1,6 @@
 import { cpSync, existsSync, rmSync, writeFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
-import { commandsOf, type Step, stepsOf } from '@tranca/drills/transcript'
+import { commandsOf, type Step, stepsOf } from '@tranca/testbed/transcript'
 import { runStep } from '../package/follow.ts'
 import { members, membersWithTpm, type Site } from './site.ts'
 import { trustAuthorities } from './trail.ts'

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict'
 import { cpSync, readdirSync, readFileSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
-import { condaFolder } from '@tranca/drills/conda'
+import { condaFolder } from '@tranca/testbed/conda'
 import { put } from '../../src/image.ts'
 import { ASIDE } from '../package/root.ts'
 import type { Administrator } from './administrator.ts'

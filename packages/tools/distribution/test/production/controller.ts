@@ -1,6 +1,6 @@
 import { cpSync, existsSync, readFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
-import { commandsOf } from '@tranca/drills/transcript'
+import { commandsOf } from '@tranca/testbed/transcript'
 import { put } from '../../src/image.ts'
 import { makePlaybookArchive } from '../../src/package.ts'
 import type { Machines } from '../package/machines.ts'

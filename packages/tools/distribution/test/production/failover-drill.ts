@@ -6,7 +6,7 @@ import { cpSync, readFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
 import type { DrillReport } from '@tranca/drill/internal'
-import { commandsOf } from '@tranca/drills/transcript'
+import { commandsOf } from '@tranca/testbed/transcript'
 import type { Administrator } from './administrator.ts'
 import type { Site } from './site.ts'
 

@@ -1,7 +1,7 @@
 /** The .deb of this checkout, and the one of the last release. */
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, realpathSync, renameSync, rmSync } from 'node:fs'
 import { dirname, join } from 'node:path'
-import { releases } from '@tranca/drills/earlier-build'
+import { releases } from '@tranca/testbed/earlier-build'
 import { makeDebianPackage } from '../../src/debian.ts'
 import { makeImage } from '../../src/image.ts'
 import { findRelease } from '../../src/release.ts'

@@ -1,4 +1,4 @@
-import type { Check, Surroundings } from '@tranca/drills/runner'
+import type { Check, Surroundings } from '@tranca/testbed/runner'
 
 /** Plays one part of a drill and prints its time. A part that throws breaks its check, and `report` says more. */
 export async function play(

@@ -1,7 +1,7 @@
 /** The acts in which the Ansible playbook does the administrator's work. */
 import assert from 'node:assert/strict'
 import { cpSync, existsSync, readdirSync, readFileSync, rmSync } from 'node:fs'
-import { commandsOf } from '@tranca/drills/transcript'
+import { commandsOf } from '@tranca/testbed/transcript'
 import { type Administrator, CLIENT } from './administrator.ts'
 import { CONTROLLER, Controller, PLAYBOOK_FOLDER } from './controller.ts'
 import { promote } from './faults.ts'

@@ -1,6 +1,6 @@
 import { cpSync, existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { stepsOf } from '@tranca/drills/transcript'
+import { stepsOf } from '@tranca/testbed/transcript'
 import { put } from '../../src/image.ts'
 import { runStep } from '../package/follow.ts'
 import { succeed } from '../package/shell.ts'

@@ -1,7 +1,7 @@
 /** A cluster of the last release, installed as its own pages said, and its upgrade. */
 import { cpSync } from 'node:fs'
 import { basename, join } from 'node:path'
-import { commandsOf } from '@tranca/drills/transcript'
+import { commandsOf } from '@tranca/testbed/transcript'
 import { runStep } from '../package/follow.ts'
 import { Administrator } from './administrator.ts'
 import type { EarlierRelease } from './packages.ts'

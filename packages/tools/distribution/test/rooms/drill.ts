@@ -1,6 +1,6 @@
 import { existsSync, mkdirSync } from 'node:fs'
 import { join, resolve } from 'node:path'
-import { type Check, defineDrill } from '@tranca/drills/runner'
+import { type Check, defineDrill } from '@tranca/testbed/runner'
 import { UsageError } from '@tranca/tool'
 import { freshRoot } from '../package/root.ts'
 import { buildPackage } from '../production/packages.ts'

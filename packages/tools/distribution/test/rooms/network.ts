@@ -1,4 +1,4 @@
-import { type Delay, startDelay } from '@tranca/drills/network/delay'
+import { type Delay, startDelay } from '@tranca/testbed/network/delay'
 import { output } from '../../src/command.ts'
 import type { Machines } from '../package/machines.ts'
 

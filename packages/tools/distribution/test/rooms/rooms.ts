@@ -1,6 +1,6 @@
 import { cpSync } from 'node:fs'
-import { compileShim } from '@tranca/drills/disks/shim'
-import { command } from '@tranca/drills/network/command'
+import { compileShim } from '@tranca/testbed/disks/shim'
+import { command } from '@tranca/testbed/network/command'
 import { put } from '../../src/image.ts'
 import { Administrator, CLIENT } from '../production/administrator.ts'
 import type { Erp } from '../production/erps.ts'

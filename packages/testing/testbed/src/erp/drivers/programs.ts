@@ -9,7 +9,7 @@ import type { Program } from './driver.ts'
 import type { Way } from './ways.ts'
 
 const root = fileURLToPath(new URL('../../../../../../../', import.meta.url))
-const sources = join(root, 'packages/testing/drills/src/erp/drivers')
+const sources = join(root, 'packages/testing/testbed/src/erp/drivers')
 // As Debian installs them.
 const JARS = ['postgresql', 'mariadb-java-client', 'HikariCP', 'slf4j-api', 'slf4j-nop', 'gson']
   .map((name) => `/usr/share/java/${name}.jar`)

@@ -8,7 +8,7 @@ import { UsageError } from '@tranca/tool'
 import { packageFolders } from '@tranca/tool/internal/package-folders'
 import { releases as table } from '@tranca/tool/internal/releases'
 
-/** This checkout, from packages/testing/drills/dist/src. */
+/** This checkout, from packages/testing/testbed/dist/src. */
 const CHECKOUT = fileURLToPath(new URL('../../../../../', import.meta.url))
 
 /** Commits of releases. */

@@ -1,7 +1,7 @@
 import { differences } from './differences.ts'
 
 const docs = new URL('../../../../../../../docs/', import.meta.url)
-const BEGIN = '<!-- differences: made from packages/testing/drills/src/erp/careless/differences.ts -->'
+const BEGIN = '<!-- differences: made from packages/testing/testbed/src/erp/careless/differences.ts -->'
 const END = '<!-- end of differences -->'
 
 export const pages = [
