@@ -8,6 +8,7 @@ import type { Caller, CallOptions } from '../session/caller.ts'
 import { inBackground } from '../session/tracing.ts'
 import { requireAwait, requireAwaitMany, throwIfReadWithoutAwait } from './awaited.ts'
 import { gatherAborted } from './blocks.ts'
+import { CommitReads } from './commit-reads.ts'
 import { isSqlite } from './dialects.ts'
 import { type Block, drawMany, SKIPS_MAX, TTL_MS } from './draw-many.ts'
 import { isTableMissing, isWriteRefused } from './driver-errors.ts'
@@ -18,6 +19,7 @@ import { openTable } from './open-table.ts'
 import { LONG_WAIT_MS, Opening, SHORT_WAIT_MS } from './opening.ts'
 import { OwnTransaction, type SettleOptions, verifyRow } from './own-transaction.ts'
 import { isSuspect } from './rollback-cause.ts'
+import { Rollbacks } from './rollbacks.ts'
 import { keepInDoubt, rowOf, type Settlement } from './settle.ts'
 import { SettleQueue } from './settle-queue.ts'
 import { Settler } from './settler.ts'
@@ -133,10 +135,12 @@ export class Numbers<Handle = unknown> {
   readonly #check: TableCheck
   readonly #source: Source
   readonly #onError: (error: unknown) => void
-  /** Set until the table is open. `#table`, `#queue` and `#settler` exist only from then on. */
+  /** Set until the table is open. `#table` and the objects that settle numbers exist only from then on. */
   #opening: Opening | undefined
   #table!: NumberTable
   #queue!: SettleQueue
+  #rollbacks!: Rollbacks
+  #commitReads!: CommitReads
   #settler!: Settler
   #isClosed = false
   #emergency: EmergencyDraws | undefined
@@ -171,6 +175,8 @@ export class Numbers<Handle = unknown> {
     this.#opening = undefined
     this.#table = table
     this.#queue = new SettleQueue(parts)
+    this.#rollbacks = new Rollbacks(parts, this.#queue)
+    this.#commitReads = new CommitReads(parts, this.#queue)
     this.#settler = new Settler({ ...parts, queue: this.#queue })
     if (!this.#isClosed) this.firstRound = this.#settler.start()
   }
@@ -357,7 +363,7 @@ export class Numbers<Handle = unknown> {
       const onUnused = (unused: Reservation) => void this.#queue.add(unused, true)
       const parts = { table, connection, use, onUnused, failRefused: this.#failRefused }
       const fromCluster = async (rest: CallOptions): Promise<DrawnNumbers> => {
-        await this.#queue.whenReturned(sequence)
+        await this.#rollbacks.whenReturned(sequence)
         const blocks = await drawMany(parts, sequence, count, rest).catch(this.#failDraw)
         return { numbers: viewsOf(blocks), ...this.#verifyAndSettleOf(transaction, connection, blocks) }
       }
@@ -384,7 +390,7 @@ export class Numbers<Handle = unknown> {
     this.#isClosed = true
     if (this.#opening) return void this.#opening.stop()
     this.#settler.stop()
-    this.#queue.lookNow()
+    this.#commitReads.lookNow()
     this.#caller.confirmations?.flush()
   }
 
@@ -437,7 +443,7 @@ export class Numbers<Handle = unknown> {
     const use = (rows: readonly NumberRow[]) => transaction.useMany(rows)
     const onUnused = (unused: Reservation) => this.#settleAfter(transaction, unused, false)
     const parts = { table, connection, use, onUnused, failRefused: this.#failRefused }
-    await this.#queue.whenReturned(sequence)
+    await this.#rollbacks.whenReturned(sequence)
     const blocks = await drawMany(parts, sequence, count, options).catch(this.#failDraw)
     for (const { number } of blocks) this.#settleAfter(transaction, number, true)
     return viewsOf(blocks)
@@ -448,7 +454,14 @@ export class Numbers<Handle = unknown> {
     connection: Connection,
     blocks: readonly Block[],
   ): Omit<DrawnNumbers, 'numbers'> {
-    const parts = { caller: this.#caller, table: this.#table, queue: this.#queue, onError: this.#onError }
+    const parts = {
+      caller: this.#caller,
+      table: this.#table,
+      queue: this.#queue,
+      rollbacks: this.#rollbacks,
+      commitReads: this.#commitReads,
+      onError: this.#onError,
+    }
     const { hasOneConnection } = this.#source
     const own = new OwnTransaction({ ...parts, hasOneConnection }, handle, connection, blocks)
     return {
@@ -469,7 +482,7 @@ export class Numbers<Handle = unknown> {
    * application never received it.
    */
   readonly #failRefused = async (number: Reservation, cause: unknown): Promise<never> => {
-    await this.#queue.report(number, 'writeRefused')
+    await this.#queue.reports.report(number, 'writeRefused')
     throw isTableMissing(cause) ? tableMissing(cause) : cause
   }
 
@@ -485,7 +498,7 @@ export class Numbers<Handle = unknown> {
     onUnused: (number: Reservation) => void,
   ): Promise<Reservation> {
     mustBeSequence(sequence)
-    const returned = this.#queue.whenReturned(sequence)
+    const returned = this.#rollbacks.whenReturned(sequence)
     if (returned !== undefined) await returned
     for (let skips = 0; skips < SKIPS_MAX; skips += 1) {
       const number = await sequence.reserve({ signal, deadlineMs, ttlMs: TTL_MS, database: this.#table.id })
@@ -530,14 +543,16 @@ export class Numbers<Handle = unknown> {
     const [table, row] = [this.#table, rowOf(number)]
     if (isLost) await keepInDoubt(this.#caller, number).catch(this.#onError)
     const confirm = (): void => {
-      const confirmed = waitsForCluster ? this.#queue.report(number, 'used') : this.#queue.confirmSoon(number)
+      const confirmed = waitsForCluster
+        ? this.#queue.reports.report(number, 'used')
+        : this.#queue.reports.confirmSoon(number)
       if (confirmed !== 'confirmed') later(confirmed)
     }
     // Hands the number to the background queue, without waiting for the result. The caller may still hold the last
     // connection of the pool, so a wait for another connection could block forever.
     const leave = (): void => void (isLost || this.#queue.add(number, !isCommitted))
     if (isCommitted && committed.has(number.id)) return confirm()
-    this.#queue.noteError(number, error)
+    this.#queue.reports.noteError(number, error)
     // After a successful COMMIT, confirm the number if its row is in the table. Confirm it too if the table cannot be
     // read: the database server may have failed, and a later read on its replacement might miss the row, so that a
     // committed number would be issued again.
@@ -555,14 +570,15 @@ export class Numbers<Handle = unknown> {
       // The overload `transaction(query, work)` keeps its database connection until the number's outcome has been
       // reported to the cluster. That may be the pool's last connection, so lend it to the report, which may query the
       // cause of a rollback.
-      if (waitsForCluster) await this.#queue.report(number, result, this.#onError, connection)
-      else later(this.#queue.report(number, result))
+      if (waitsForCluster) await this.#queue.reports.report(number, result, this.#onError, connection)
+      else later(this.#queue.reports.report(number, result))
       // Delete the tombstone (the "not committed" row) that was just written for the reservation. Its only purpose is
       // to block a late insert by the number's holder, and the holder is this call, which will not insert again.
       if (outcome !== 'used' && !isSqlite(table.dialect))
         await table.deleteRow(connection, row).catch(this.#onError)
     } catch (cause) {
-      if (isWriteRefused(cause) && !isCommitted && !isLost) later(this.#queue.report(number, 'writeRefused'))
+      if (isWriteRefused(cause) && !isCommitted && !isLost)
+        later(this.#queue.reports.report(number, 'writeRefused'))
       else leave()
     }
   }

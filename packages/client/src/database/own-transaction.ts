@@ -1,10 +1,12 @@
 import { enclosing } from '../locks/enclosing.ts'
 import type { Reservation } from '../numbers/sequence.ts'
 import type { Caller } from '../session/caller.ts'
+import type { CommitReads } from './commit-reads.ts'
 import type { Block } from './draw-many.ts'
 import { isTableTooNew } from './driver-errors.ts'
 import { throwIfLockLost, transactionFailed, transactionLost } from './mistakes.ts'
 import type { ReportedCommit } from './reported-commit.ts'
+import type { Rollbacks } from './rollbacks.ts'
 import { keepInDoubt, rowOf, type Settlement } from './settle.ts'
 import type { SettleQueue } from './settle-queue.ts'
 import type { Connection } from './sql.ts'
@@ -32,6 +34,8 @@ interface Parts {
   readonly caller: Caller
   readonly table: NumberTable
   readonly queue: SettleQueue
+  readonly rollbacks: Rollbacks
+  readonly commitReads: CommitReads
   /** True if the database pool has only one connection. */
   readonly hasOneConnection: boolean
   readonly onError: (error: unknown) => void
@@ -114,17 +118,18 @@ export class OwnTransaction {
   }
 
   async settle(seen: SettleOptions): Promise<Settlement> {
-    const { queue, hasOneConnection } = this.#parts
+    const { queue, commitReads, hasOneConnection } = this.#parts
     if (this.#isLost) return 'pending'
     // The caller of `settle` expects that the cluster has the confirmation. Sending it a second time does no harm.
-    for (const number of this.#queued.splice(0)) this.#confirmed.set(number, queue.report(number, 'used'))
-    const result = this.#startSettling(seen, (number) => queue.report(number, 'used'))
+    for (const number of this.#queued.splice(0))
+      this.#confirmed.set(number, queue.reports.report(number, 'used'))
+    const result = this.#startSettling(seen, (number) => queue.reports.report(number, 'used'))
     const hasRead = await this.#confirmPresent()
     const open = this.#blocks.filter(
       ({ number }) => !this.#confirmed.has(number) && !this.#commits.get(number)?.isReported,
     )
     if (open.length === 0) return result
-    queue.lookNow()
+    commitReads.lookNow()
     const isCredible = () => open.every(({ number }) => this.#commits.get(number)?.isCredible)
     // Report `pending` instead of waiting for the background queue if a number's row was found missing and the database
     // pool has only one connection. The queue needs that connection to check the row, and the caller still holds it.
@@ -135,7 +140,7 @@ export class OwnTransaction {
   settleLater(seen: SettleOptions): void {
     if (this.#isLost) return
     void this.#startSettling(seen, async (number) => {
-      const result = this.#parts.queue.confirmSoon(number)
+      const result = this.#parts.queue.reports.confirmSoon(number)
       if (result === 'confirmed') this.#queued.push(number)
       return result
     })
@@ -149,16 +154,14 @@ export class OwnTransaction {
     { committed, error }: SettleOptions,
     confirm: (number: Reservation) => Promise<Settlement>,
   ): Promise<Settlement> {
-    const { queue } = this.#parts
+    const { queue, rollbacks, commitReads } = this.#parts
     const settleBlock = ({ number, epoch }: Block): Promise<Settlement> => {
       const earlier = this.#confirmed.get(number) ?? this.#commits.get(number)?.result
       if (earlier !== undefined) return earlier
       const found = this.#verified.get(number)
-      queue.noteError(number, error)
+      queue.reports.noteError(number, error)
       if (committed === false || found === 'undone')
-        return queue.addRolledBack(number, () =>
-          this.#presentOf([number])?.then((found) => found?.length === 0),
-        )
+        return rollbacks.add(number, () => this.#presentOf([number])?.then((found) => found?.length === 0))
       if (committed !== true) return queue.add(number, false)
       if (found === 'kept' && epoch?.isOutermost) {
         this.#confirmed.set(number, confirm(number))
@@ -166,7 +169,7 @@ export class OwnTransaction {
       }
       // Read the number's row before confirming the number. Even after `verify` has passed, the program may have rolled
       // back to a savepoint that it set before the draw.
-      const commit = queue.addCommitted(number, { epoch, isVerified: found === 'kept' })
+      const commit = commitReads.add(number, { epoch, isVerified: found === 'kept' })
       this.#commits.set(number, commit)
       return commit.result
     }

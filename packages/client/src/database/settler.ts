@@ -1,14 +1,10 @@
 import { limits } from '@tranca/protocol'
 import { NumberInDoubt, Sequence } from '../numbers/sequence.ts'
 import type { ResultOf } from '../operations.ts'
-import type { Clock, Timer } from '../runtime/clock.ts'
-import type { Caller } from '../session/caller.ts'
+import type { Timer } from '../runtime/clock.ts'
 import { mustBeWritable } from './server.ts'
 import { rowOf } from './settle.ts'
-import type { SettleQueue } from './settle-queue.ts'
-import type { Source } from './source.ts'
-import type { NumberTable } from './table.ts'
-import type { TableCheck } from './table-check.ts'
+import type { SettleParts, SettleQueue } from './settle-queue.ts'
 
 const ROUND_MS = 2_000
 /**
@@ -38,14 +34,8 @@ const BLOCKED_MAX = 50
 
 type Doubt = ResultOf<'sequence.inDoubt'>['numbers'][number]
 
-export interface SettlerParts {
-  readonly caller: Caller
-  readonly clock: Clock
-  readonly table: NumberTable
-  readonly check: TableCheck
-  readonly source: Source
+export interface SettlerParts extends SettleParts {
   readonly queue: SettleQueue
-  readonly onError: (error: unknown) => void
 }
 
 /**
@@ -154,7 +144,7 @@ export class Settler {
       const rows = numbers.map(rowOf)
       const present = await table.presentOf(source.statements, rows)
       await Promise.all(
-        numbers.map((number, at) => present.includes(rows[at]!) && queue.report(number, 'used')),
+        numbers.map((number, at) => present.includes(rows[at]!) && queue.reports.report(number, 'used')),
       )
     }
   }
