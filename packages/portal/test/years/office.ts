@@ -60,7 +60,7 @@ export class Office {
 
   /** Undefined if the change would be refused. */
   preview(change: LicenseChange): ReturnType<PreviewRun['result']> | undefined {
-    const run = this.#ledger.preview(change, { wallMs: this.#counters.wallMs })
+    const run = this.#ledger.licenses.preview(change, { wallMs: this.#counters.wallMs })
     if (!run.ok) return undefined
     Array.from(run.steps)
     return run.result()

@@ -5,7 +5,7 @@ import { commands } from './commands.ts'
 import { Core, type Sink } from './core.ts'
 import { duties } from './duties.ts'
 import type { Call, ClientCommand, Stamp } from './entry.ts'
-import type { Session, Waiter } from './graph.ts'
+import type { Session } from './graph.ts'
 import { grantingOperations } from './hardlock/duties.ts'
 import { BLOCK_SIZE } from './id-map.ts'
 import { checkState } from './invariants.ts'
@@ -24,6 +24,7 @@ import { noteHeldDraws } from './recovery/new-counters.ts'
 import { restoreRows } from './restore.ts'
 import { invalid, type Refusal, type Result, refuse } from './result.ts'
 import type { Change, RowEntry } from './rows.ts'
+import { giveBackNumber } from './sequence/reservations.ts'
 import type { Reservation } from './sequence/sequence.ts'
 import { UNKNOWN_BODY } from './session/answer.ts'
 import { closeKeeperIfEmpty } from './session/keepers.ts'
@@ -36,6 +37,7 @@ import { State } from './state.ts'
 import { rowsOf } from './tables.ts'
 import type { Timed } from './timers.ts'
 import type { CycleCheck } from './wait/hinted-cycles.ts'
+import type { Waiter } from './wait/waiter.ts'
 import { isBusyRefusal } from './wait/waiters.ts'
 
 const {
@@ -284,7 +286,7 @@ export class Ledger extends LedgerQueries {
     else if (due.timer === 'license') (due as Deadline).fire()
     else if (due.timer === 'lease') this.#leaseOver(due as OwnerLease)
     else if (due.timer === 'userLease') endUserLease(this.#state, (due as UserLease).hold)
-    else sequences.giveBack(due as Reservation, 'expired')
+    else giveBackNumber(sequences, due as Reservation, 'expired')
   }
 
   #leaseOver(lease: OwnerLease): void {

@@ -28,8 +28,8 @@ t.test('a report has every number, and the cluster remembers its digest', async 
   })
   t.equal(digest, createHash('sha256').update(report).digest('hex'))
   world.failOver()
-  t.match(world.ledger.attested(digest), { name: 'nf', wallMs: world.wallMs })
-  t.equal(world.ledger.attested(digest.replace(/^./, 'x')), undefined)
+  t.match(world.ledger.numbers.attested(digest), { name: 'nf', wallMs: world.wallMs })
+  t.equal(world.ledger.numbers.attested(digest.replace(/^./, 'x')), undefined)
 })
 
 t.test('used numbers, declared ones and a sequence without declarations', async (t) => {

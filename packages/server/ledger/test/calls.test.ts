@@ -50,13 +50,13 @@ await t.test(
     t.equal(outcome(erp.call('k1', wanted)), 'waits')
     world.failOver()
     t.equal(outcome(erp.call('k1', wanted)), 'waits')
-    t.equal(world.ledger.waitingIdOf(erp.session, 'k1'), 1)
+    t.equal(world.ledger.sessions.waitingIdOf(erp.session, 'k1'), 1)
     holder.unlock('u', 'A')
     const granted = world.answerOf(erp, 1)
     t.equal(outcome(granted), 'ok')
     t.same(erp.call('k1', wanted), granted)
     t.equal(world.answerOf(later, 1), undefined)
-    t.equal(world.ledger.waitingIdOf(erp.session, 'k1'), undefined)
+    t.equal(world.ledger.sessions.waitingIdOf(erp.session, 'k1'), undefined)
   },
 )
 
@@ -83,10 +83,10 @@ await t.test('a connection cannot speak for such a session, and a call for no ot
   app.resume()
   const { ledger } = world
   const key = new Uint8Array(16).fill(1)
-  t.ok(ledger.opensSession(erp.session, key))
-  t.equal(ledger.opensSession(erp.session, new Uint8Array(16)), false)
-  t.equal(ledger.opensSession(app.session, app.key), false)
-  t.equal(ledger.opensSession(99, key), undefined)
+  t.ok(ledger.sessions.opensSession(erp.session, key))
+  t.equal(ledger.sessions.opensSession(erp.session, new Uint8Array(16)), false)
+  t.equal(ledger.sessions.opensSession(app.session, app.key), false)
+  t.equal(ledger.sessions.opensSession(99, key), undefined)
   const resume = { op: 'session.resume', session: erp.session, key, outstanding: [] } as const
   t.equal(
     outcome(ledger.apply({ session: 0, generation: 0, id: 1, acks: [], body: 0, operation: resume })),
@@ -161,6 +161,6 @@ await t.test('a new leader learns what is left of a minimum life', async (t) => 
   begin()
   world.pass(3_000_000)
   world.failOver()
-  t.equal([...world.ledger.liveSessions()][0]!.minLifeMs, 600_000)
+  t.equal([...world.ledger.sessions.liveSessions()][0]!.minLifeMs, 600_000)
   t.equal(begin().minLifeMs, 600_000, 'a repeated request does not make it longer')
 })

@@ -152,10 +152,13 @@ t.test('other records push out neither a difference nor the digest of a report',
   const { reconciliations } = granted(
     world.query({ op: 'sequence.reconciliations', namespace: 'shop', prefix: '', limit: 9 }),
   )
-  const kept = [(reconciliations as unknown[]).length, world.ledger.attested(digest as string) !== undefined]
+  const kept = [
+    (reconciliations as unknown[]).length,
+    world.ledger.numbers.attested(digest as string) !== undefined,
+  ]
   world.pass(12 * 366 * 86_400_000)
   other({ op: 'sequence.attest', ...about('nf') })
-  t.strictSame([...kept, world.ledger.attested(digest as string) !== undefined], [1, true, false])
+  t.strictSame([...kept, world.ledger.numbers.attested(digest as string) !== undefined], [1, true, false])
 })
 
 t.test('numbers that memory leaves unchecked are reported, and a neighbor is still checked', async (t) => {

@@ -13,7 +13,7 @@ function open({ isSetBack = true } = {}) {
   before.reserve('u', 'nf', { spec: GAPLESS })
   before.do({ op: 'sequence.confirm', owner: 'u', name: 'nf', scope: SCOPE, value: '000001' })
   if (isSetBack) {
-    const { epoch } = world.ledger.position!
+    const { epoch } = world.ledger.recovery.position!
     world.begin()
     world.ledger.applyDuty({ op: 'cluster.setBack', witness: 'a', members: [], aheadMs: world.wallMs, epoch })
   }
@@ -33,7 +33,7 @@ function open({ isSetBack = true } = {}) {
       return outcome(result) === 'ok' ? granted(result).value : outcome(result)
     },
     reported: () =>
-      world.ledger
+      world.ledger.numbers
         .troubledDatabases(world.wallMs)
         .flatMap(({ committed = [] }) => committed.map(({ client, value }) => `${client} ${value}`)),
   }
@@ -60,9 +60,9 @@ t.test('a held counter is not released below a number that a client saw committe
 t.test('a counter that began in the lost time stays held in an accepted namespace', async (t) => {
   const { world, claim, set, accept, draw } = open()
   claim('000009', keyOf('later'))
-  t.strictSame(world.ledger.closedNamespaces(), ['erp'])
+  t.strictSame(world.ledger.recovery.closedNamespaces(), ['erp'])
   granted(accept())
-  t.strictSame(world.ledger.closedNamespaces(), [])
+  t.strictSame(world.ledger.recovery.closedNamespaces(), [])
   t.strictSame([draw(), draw('new'), draw('later')], ['000002', '000001', 'sequenceHeld'])
   t.equal(outcome(set('000008', 'later')), 'backwards')
   granted(set('000009', 'later'))
@@ -149,6 +149,6 @@ t.test('the list of doubts tells clients of a restore', async (t) => {
     return (granted(world.query(read)) as unknown as ResultOf<'sequence.inDoubt'>).restoredMs
   }
   const setBack = open()
-  t.equal(restoredMs(setBack), setBack.world.ledger.loss!.wallMs)
+  t.equal(restoredMs(setBack), setBack.world.ledger.recovery.loss!.wallMs)
   t.equal(restoredMs(open({ isSetBack: false })), undefined)
 })

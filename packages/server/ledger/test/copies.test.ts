@@ -17,8 +17,8 @@ class History {
   }
 
   get mark(): OtherHistory {
-    const { index, interruptions, wallMs } = this.world.ledger
-    return { index, interruptions, wallMs }
+    const { index, recovery, wallMs } = this.world.ledger
+    return { index, interruptions: recovery.interruptions, wallMs }
   }
 
   serves(minutes: number): this {
@@ -63,7 +63,7 @@ class History {
 
   takesForCopy({ mark }: History): boolean {
     this.world.failOver()
-    return this.world.ledger.isOfCopy(mark, this.world.wallMs)
+    return this.world.ledger.recovery.isOfCopy(mark, this.world.wallMs)
   }
 }
 
@@ -109,9 +109,17 @@ await t.test('the other history may be lost', async (t) => {
   ]
   for (const [name, own, other] of losses) t.equal(own.takesForCopy(other), false, name)
   const [own, unrecorded] = [it().serves(45), { ...it().restarts(10).mark, interruptions: [] }]
-  t.equal(own.world.ledger.isOfCopy(unrecorded, own.world.wallMs), false, 'a mark without interruptions')
+  t.equal(
+    own.world.ledger.recovery.isOfCopy(unrecorded, own.world.wallMs),
+    false,
+    'a mark without interruptions',
+  )
   const { ledger, wallMs } = it().world
-  t.equal(ledger.isOfCopy(upgrade().mark, wallMs + 30 * MINUTE_MS), false, 'no entry has the new time yet')
+  t.equal(
+    ledger.recovery.isOfCopy(upgrade().mark, wallMs + 30 * MINUTE_MS),
+    false,
+    'no entry has the new time yet',
+  )
 })
 
 await t.test('a known mark stays harmless after a long outage, and a later one is judged anew', async (t) => {
@@ -135,7 +143,7 @@ await t.test('a cluster that was wrongly set back at level 6 goes on after one s
       spec: { ...GAPLESS, kind: 'fast' },
     }),
   )
-  const position = { ...world.ledger.position!, nonce: 'cc' }
+  const position = { ...world.ledger.recovery.position!, nonce: 'cc' }
   const proof = { members: [], aheadMs: world.wallMs, epoch: position.epoch }
   world.ledger.applyDuty({ op: 'cluster.setBack', witness: 'test-pc', ...proof })
   const admin = world.raise().open('admin')
@@ -144,6 +152,6 @@ await t.test('a cluster that was wrongly set back at level 6 goes on after one s
   t.equal(outcome(next()), 'sequenceHeld')
   t.strictSame([accept(), accept()], [{ count: 1 }, { count: 0 }])
   t.equal(granted(next()).first, '000002')
-  t.equal(world.ledger.unresolvedSetBack, undefined)
-  t.equal(world.ledger.verdictOn(position), 'past', 'the same mark does no harm again')
+  t.equal(world.ledger.recovery.unresolvedSetBack, undefined)
+  t.equal(world.ledger.recovery.verdictOn(position), 'past', 'the same mark does no harm again')
 })

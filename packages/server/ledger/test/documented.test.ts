@@ -49,7 +49,10 @@ t.test('a wrong hold and wrong gaps of level 6 are put right', async (t) => {
   t.equal(granted(documented(1, 99)).count, 7)
   for (const database of [7, 8]) granted(send({ op: 'sequence.acceptDatabase', database, reason }))
   world.failOver()
-  t.strictSame([report().confirmed, gaps(), world.ledger.troubledDatabases(world.wallMs)], [12, [], []])
+  t.strictSame(
+    [report().confirmed, gaps(), world.ledger.numbers.troubledDatabases(world.wallMs)],
+    [12, [], []],
+  )
   t.equal(draw().value, text(13))
   t.strictSame([documented(5, 3), documented(1, 1e7)].map(outcome), ['invalid', 'invalid'])
 })

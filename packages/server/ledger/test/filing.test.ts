@@ -73,7 +73,7 @@ t.test('the protocol stays with the gap, and survives a failover', async (t) => 
 t.test('what was not declared by the 10th of the next month is overdue', async (t) => {
   t.same(['2026-11', '2026-12'].map(dueDay), ['2026-12-10', '2027-01-10'])
   const { world, a, id } = withGap()
-  const unfiled = (days: number) => world.ledger.unfiledGaps(world.wallMs + days * DAY_MS)
+  const unfiled = (days: number) => world.ledger.numbers.unfiledGaps(world.wallMs + days * DAY_MS)
   t.same(unfiled(99), { count: 0, overdue: 0 }, 'not every sequence is one of invoices')
   a.do({ op: 'sequence.configure', name: 'nf', mustFile: true })
   world.failOver()

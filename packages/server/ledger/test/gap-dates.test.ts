@@ -44,7 +44,7 @@ t.test('a gap keeps the date of its hole, and stays overdue until it is filed', 
       const { id, recordedMs = 0 } = books.gaps()[0]!
       const overdue = ['exported', 'filed', 'reopened'].map((state) => {
         granted(books.do('sequence.file', { gaps: [id], state, protocol: '', code: '' }))
-        return books.world.ledger.unfiledGaps(books.world.wallMs).overdue
+        return books.world.ledger.numbers.unfiledGaps(books.world.wallMs).overdue
       })
       t.strictSame(
         [dates(books), dayOf(recordedMs), overdue],

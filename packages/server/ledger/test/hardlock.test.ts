@@ -296,7 +296,7 @@ await t.test('an old key file brings no revoked hardlock back', async (t) => {
   t.match(world.install(before), { ok: false, cause: 'keyOlder' })
   world.failOver()
   t.match(world.install(before), { ok: false, cause: 'keyOlder' }, 'nor after a change of leaders')
-  t.match(JSON.parse(world.ledger.licenseKey().body), { hardlock: { struck: ['soft-2'] } })
+  t.match(JSON.parse(world.ledger.licenses.licenseKey().body), { hardlock: { struck: ['soft-2'] } })
 })
 
 await t.test(

@@ -193,7 +193,7 @@ for (const stepMax of [STEP, 1_000]) {
       t.equal(finishJobs(world, () => world.failOver()) > 0, stepMax === STEP)
       check(client, standby, { timeline: '2' })
       world.pass(DAY_MS)
-      const [{ missing }] = world.ledger.troubledDatabases(world.wallMs) as [DatabaseView]
+      const [{ missing }] = world.ledger.numbers.troubledDatabases(world.wallMs) as [DatabaseView]
       t.strictSame(
         missing.map(({ from, to }) => `${from}..${to}`),
         BRANCHES.map(() => '000002..000002'),
@@ -273,7 +273,7 @@ t.test("a session is closed beside another tenant's long copy, and not after it"
   granted(job({ op: 'session.close' }))
   const read = () => outcome(world.query({ op: 'sequence.list', namespace: 'staging', prefix: '', limit: 9 }))
   const states = new Set<string>()
-  finishJobs(world, () => states.add(`${world.ledger.isClosing(job.session)} ${read()}`))
+  finishJobs(world, () => states.add(`${world.ledger.sessions.isClosing(job.session)} ${read()}`))
   t.strictSame([...states], ['true namespaceBusy', 'false namespaceBusy'])
 })
 

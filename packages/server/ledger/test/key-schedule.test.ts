@@ -147,7 +147,7 @@ await t.test('the hardlocks are those of the newest key that has begun', async (
     JSON.stringify({ ...JSON.parse(body), hardlock: { original, devices: [], family: [] } })
   const world = new December([having(THIS_YEAR, 'first'), having(NEXT_YEAR, 'second')])
   const original = (): string => {
-    const file = world.ledger.licenseKey()
+    const file = world.ledger.licenses.licenseKey()
     return JSON.parse((file.hardlockFile ?? file).body).hardlock.original
   }
   t.equal(original(), 'first')

@@ -128,7 +128,7 @@ await t.test('the hours of a day: also those in which nothing changed', async (t
     checkout(erp, 4000, { owner: 'bia' })
     failOver(world)
     world.pass(2 * HOUR)
-    const use = world.ledger.hourlyUse(dayMs).get(4000)!
+    const use = world.ledger.licenses.hourlyUse(dayMs).get(4000)!
     t.same([use.peaks.length, use.denied.length], [24, 24])
     const known = Math.min(3, 24 - at)
     t.same(use.peaks.slice(at, at + 3), Array(known).fill(1))
@@ -137,7 +137,7 @@ await t.test('the hours of a day: also those in which nothing changed', async (t
       use.peaks.reduce((sum, units) => sum + units, 0),
       known,
     )
-    t.equal(world.ledger.hourlyUse(dayMs - DAY).get(4000), undefined)
+    t.equal(world.ledger.licenses.hourlyUse(dayMs - DAY).get(4000), undefined)
     const ask = (by: 'hour' | 'product') =>
       world.read({ op: 'license.usage', fromMs: (hour + 2) * HOUR, toMs: (hour + 3) * HOUR, by, limit: 9 })
         .rows

@@ -6,7 +6,7 @@ const lease = (durationMs: number) => ({ op: 'lock.lease', owner: 'u', names: ['
 await t.test('a lease sets the minimum life anew, and a new leader learns what is left', async (t) => {
   const world = new World()
   const job = world.openRemote('job')
-  const left = () => world.ledger.liveSession(job.session)?.minLifeMs
+  const left = () => world.ledger.sessions.liveSession(job.session)?.minLifeMs
   const { token } = granted(job.call('k1', lockOperation('u', 'A')))
   t.strictSame(granted(job.call('k2', lease(3_600_000))), { token })
   world.pass(600_000)
@@ -25,7 +25,7 @@ await t.test('an expiry that was proposed before the lease is ignored', async (t
   job.call('k1', lockOperation('u', 'A'))
   job.call('k2', lease(60_000))
   t.strictSame(granted(world.expire(job, { generation: 1 })), { expired: false })
-  const { generation } = world.ledger.liveSession(job.session)!
+  const { generation } = world.ledger.sessions.liveSession(job.session)!
   t.strictSame(granted(world.expire(job, { generation })), { expired: true })
 })
 
@@ -35,7 +35,7 @@ await t.test('only a holder whose session has no connection gets a lease', async
   erp.lock('u', 'A')
   t.equal(outcome(erp.do(lease(60_000))), 'invalid')
   t.equal(outcome(job.call('k1', lease(60_000))), 'notHolder')
-  t.equal(world.ledger.liveSession(job.session)?.minLifeMs, undefined)
+  t.equal(world.ledger.sessions.liveSession(job.session)?.minLifeMs, undefined)
 })
 
 await t.test('leases do not take the last session of a namespace', async (t) => {

@@ -19,7 +19,7 @@ function office(users: readonly string[], body = keyBody(full(3))): { world: Lic
 
 function preview(world: LicenseWorld, change: LicenseChange, laterMs = 0): Preview {
   const before = JSON.stringify(world.rows())
-  const run = world.ledger.preview(change, { wallMs: world.wallMs + laterMs })
+  const run = world.ledger.licenses.preview(change, { wallMs: world.wallMs + laterMs })
   if (!run.ok) throw new Error(`${run.cause} ${JSON.stringify(run.detail)}`)
   Array.from(run.steps)
   if (JSON.stringify(world.rows()) !== before) throw new Error('the preview changed the ledger')
@@ -311,7 +311,7 @@ t.test('the answer is limited, and the ledger may go on between the steps', asyn
   const { world, erp } = office(users, keyBody(full(60)))
   const many = preview(world, ruled(...users.map((user) => rule('max', `user ${user}`, { amount: 0 }))))
   t.strictSame([many.effects.length, many.omitted], [20, 40])
-  const run = world.ledger.preview(key(full(1)), { wallMs: world.wallMs })
+  const run = world.ledger.licenses.preview(key(full(1)), { wallMs: world.wallMs })
   if (!run.ok) throw new Error(run.cause)
   run.steps.next()
   t.equal(run.result().complete, false)

@@ -24,7 +24,7 @@ await t.test('usage counts each refused user once, and only a lack of units as d
   const { rows } = world.read({ op: 'license.usage', fromMs: 0, toMs: WALL + 1, by: 'product', limit: 10 })
   const [{ denied, refusedUsers, refusedUsersByCause }] = rows as [Record<string, unknown>]
   t.strictSame([denied, refusedUsers, refusedUsersByCause], [11, 4, { exhausted: 3, invalid: 1 }])
-  t.equal(world.ledger.hourlyUse(WALL).get(10)?.denied[0], 3)
+  t.equal(world.ledger.licenses.hourlyUse(WALL).get(10)?.denied[0], 3)
 })
 
 await t.test(
@@ -41,7 +41,7 @@ await t.test(
       ] as const) {
         t.equal(outcome(checkout(erp, 50, { user: '', owner: host, host, units })), 'exhausted')
       }
-      t.equal(world.raise().ledger.hourlyUse(WALL).get(50)?.denied[0], 6)
+      t.equal(world.raise().ledger.licenses.hourlyUse(WALL).get(50)?.denied[0], 6)
     }
   },
 )
@@ -62,8 +62,8 @@ await t.test(
     world.failOver()
     const rows = [...world.ledger.rows()].filter(({ key }) => !key.startsWith('e/'))
     const ledger = Ledger.restore(rows, { sink: { answer: () => {}, event: () => {} } })
-    const { peaks, denied } = ledger.hourlyUse(WALL).get(50)!
-    t.strictSame([peaks[0], denied[0], ledger.hourlyUse(WALL).has(77)], [1, 4, false])
+    const { peaks, denied } = ledger.licenses.hourlyUse(WALL).get(50)!
+    t.strictSame([peaks[0], denied[0], ledger.licenses.hourlyUse(WALL).has(77)], [1, 4, false])
     const read = {
       op: 'license.usage',
       fromMs: 0,
@@ -73,7 +73,7 @@ await t.test(
       after: '10',
     } as const
     const part = (name: 'counted' | 'homologation') =>
-      ledger
+      ledger.licenses
         .usageOf(read, name)
         .rows.map(({ key, peak, checkouts, denied }) => [key, peak, checkouts, denied])
     t.strictSame(

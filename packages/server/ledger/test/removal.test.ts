@@ -116,7 +116,7 @@ class Story {
       witness: 'a',
       members: [],
       aheadMs: wallMs,
-      epoch: ledger.position!.epoch,
+      epoch: ledger.recovery.position!.epoch,
     })
   }
 }
@@ -165,7 +165,7 @@ await t.test('a pattern goes in bounded batches, and stays refused until it is a
   t.ok(Math.max(...story.remove(items)) <= 4 + 7, 'a batch, and the rows that any command changes')
   t.same(story.keys('q'), ['q/erp item', 'q/erp items', 'q/erp jtem-1'])
   t.same(story.history(), ['sequence.closed ', 'sequence.removed 11'])
-  t.match(story.world.ledger.attested(DIGEST), { name: 'item-*', isRemoval: true })
+  t.match(story.world.ledger.numbers.attested(DIGEST), { name: 'item-*', isRemoval: true })
 
   const about = { ...nf, name: 'item-99', spec: FAST }
   t.same(refused(story.next('item-1')), { namespace: 'erp', name: 'item-1', pattern: 'item-*' })
@@ -457,7 +457,7 @@ await t.test("an emergency's numbers are kept, although their counter has ended"
   t.equal(granted(story.world.query({ op: 'sequence.get', ...closed })).last, '000002')
   for (const value of ['000003', '000002']) report('2024', value)
   story.world.failOver()
-  const alarms = story.world.ledger.emergencyAlarms()
+  const alarms = story.world.ledger.numbers.emergencyAlarms()
   t.strictSame(
     alarms.map(({ value, afterEnd }) => [afterEnd?.period, value, afterEnd?.to]),
     [['2024', '000002', '000003']],

@@ -138,7 +138,7 @@ function claimRows(): RowEntry[] {
   const world = new LicenseWorld()
   world.ledger.applyDuty({ op: 'marks.begun', key: 'secret', nonce: 'aa' })
   world.open('before')
-  const { epoch } = world.ledger.position!
+  const { epoch } = world.ledger.recovery.position!
   world.begin()
   world.ledger.applyDuty({ op: 'cluster.setBack', witness: 'a', members: [], aheadMs: world.wallMs, epoch })
   const counter = counterKey('erp', 'nf', { company: '01', branch: '0101', period: '' })

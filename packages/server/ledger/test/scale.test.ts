@@ -68,7 +68,7 @@ async function callsBeside(size: number): Promise<Map<string, number>> {
   await count('a later page', () =>
     world.query({ op: 'sequence.list', namespace: 'retail', prefix: '', after: 'r', limit: 9 }),
   )
-  await count('the gaps to declare', () => world.ledger.unfiledGaps(world.wallMs))
+  await count('the gaps to declare', () => world.ledger.numbers.unfiledGaps(world.wallMs))
   await count('a document and a lock', () => [
     post(small, 'nf', undefined, { database: 2 }),
     lock(small, 'stock'),

@@ -22,12 +22,13 @@ function show(world: World, { epoch }: Position): boolean {
 
 await t.test('a position of another history is lost, also when this one has passed its index', async (t) => {
   const [lost, world] = [marked(), marked()]
-  const common = lost.ledger.position!
+  const common = lost.ledger.recovery.position!
   lost.begin()
-  const oneMore = lost.ledger.position!
+  const oneMore = lost.ledger.recovery.position!
   newLeader(lost, 'bb')
-  const nextTerm = lost.ledger.position!
-  const verdicts = () => [common, oneMore, nextTerm].map((position) => world.ledger.verdictOn(position))
+  const nextTerm = lost.ledger.recovery.position!
+  const verdicts = () =>
+    [common, oneMore, nextTerm].map((position) => world.ledger.recovery.verdictOn(position))
   t.strictSame(verdicts(), ['reached', 'lost', 'lost'])
   newLeader(world, 'cc')
   for (let left = 10; left > 0; left--) world.begin()
@@ -45,12 +46,12 @@ await t.test(
     const { token } = granted(holder.lock('u', 'SA1'))
     waiter.lock('u', 'SA1', 60_000)
     holder.reserve('u', 'nf', { spec: GAPLESS })
-    const before = world.ledger.position!
+    const before = world.ledger.recovery.position!
     t.equal(show(world, before), true)
     t.equal(outcome(world.answerOf(waiter, waiter.id)), 'sessionUnknown', 'a waiter does not get the lock')
     t.equal(outcome(holder.resume()), 'sessionUnknown')
     world.failOver()
-    t.match(world.ledger.unresolvedSetBack, { proof: 'ahead', witness: 'app' })
+    t.match(world.ledger.recovery.unresolvedSetBack, { proof: 'ahead', witness: 'app' })
 
     const client = world.open('next')
     t.ok((granted(client.lock('u', 'SA1')).token as number) > (token as number) + 1e12)
@@ -64,8 +65,8 @@ await t.test(
       value: '000047',
       reason: 'the ERP',
     })
-    t.equal(world.ledger.unresolvedSetBack, undefined)
-    t.equal(world.ledger.verdictOn({ ...before, index: 1e6 }), 'past')
+    t.equal(world.ledger.recovery.unresolvedSetBack, undefined)
+    t.equal(world.ledger.recovery.verdictOn({ ...before, index: 1e6 }), 'past')
     t.equal(show(world, before), false)
     t.equal(granted(client.reserve('u', 'nf')).value, '000048')
   },
@@ -82,14 +83,14 @@ await t.test('members prove each loss once', async (t) => {
   t.strictSame([report(3), report(3), report(4)], [true, false, true])
   t.equal(report(0, lostMs), false, 'a member that returns late knows only what is held already')
   t.equal(report(0, world.wallMs + 1), true)
-  t.ok(world.ledger.unresolvedSetBack, 'without counters, an administrator must accept it')
+  t.ok(world.ledger.recovery.unresolvedSetBack, 'without counters, an administrator must accept it')
   world.open('admin').do({ op: 'sequence.accept', owner: 'u', name: '', reason: 'no sequences' })
-  t.equal(world.ledger.unresolvedSetBack, undefined)
+  t.equal(world.ledger.recovery.unresolvedSetBack, undefined)
 })
 
 await t.test('a restore outdates all marks, and a test system does not get the key', async (t) => {
   const world = marked()
-  const position = { ...world.ledger.position!, index: 1e6 }
+  const position = { ...world.ledger.recovery.position!, index: 1e6 }
   const restore = (isCopy: boolean) => {
     const { index, incarnation } = world.ledger
     const next = new World()
@@ -98,11 +99,11 @@ await t.test('a restore outdates all marks, and a test system does not get the k
     next.goOnWith(state.rows, state)
     return next.ledger
   }
-  t.equal(restore(false).verdictOn(position), 'past')
+  t.equal(restore(false).recovery.verdictOn(position), 'past')
   t.equal(
-    world.ledger.verdictOn(restore(false).position!),
+    world.ledger.recovery.verdictOn(restore(false).recovery.position!),
     'lost',
     'members from before the restore are behind',
   )
-  t.equal(restore(true).markKey, undefined)
+  t.equal(restore(true).recovery.markKey, undefined)
 })

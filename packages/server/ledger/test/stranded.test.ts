@@ -33,8 +33,8 @@ t.test('a free number below a used one is a hole from the end of its period on',
     [strandedAt(endMs - 1), strandedAt(endMs)],
     [['000002..000002 idle'], ['000002..000002 periodEnded']],
   )
-  t.strictSame(world.ledger.unfiledGaps(endMs + 9 * DAY_MS), { count: 1, overdue: 0 })
-  t.strictSame(world.ledger.unfiledGaps(endMs + 10 * DAY_MS), { count: 1, overdue: 1 })
+  t.strictSame(world.ledger.numbers.unfiledGaps(endMs + 9 * DAY_MS), { count: 1, overdue: 0 })
+  t.strictSame(world.ledger.numbers.unfiledGaps(endMs + 10 * DAY_MS), { count: 1, overdue: 1 })
   const listed = world.ledger.query(
     { op: 'sequence.list', namespace: 'erp', prefix: '', limit: 9 },
     undefined,

@@ -182,7 +182,7 @@ for (const isNoticed of [true, false]) {
     const table = new Set([`${counter} ${String(Number(value) + 500).padStart(15, '0')}`])
     world.pass(60_000)
     if (isNoticed) {
-      const { epoch } = world.ledger.position!
+      const { epoch } = world.ledger.recovery.position!
       world.begin()
       world.ledger.applyDuty({
         op: 'cluster.setBack',

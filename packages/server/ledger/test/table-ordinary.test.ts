@@ -14,7 +14,7 @@ function begin(spec: object = GAPLESS, level?: number) {
   world.pass(100)
   check(a, table)
   world.pass(100)
-  const troubles = (laterMs = 0) => world.ledger.troubledDatabases(world.wallMs + laterMs)
+  const troubles = (laterMs = 0) => world.ledger.numbers.troubledDatabases(world.wallMs + laterMs)
   return { ...kit, table, troubles }
 }
 

@@ -111,7 +111,7 @@ function play(seed: number): string[] {
     programs = programs.filter((one) => one !== program)
     program.client.do({ op: 'session.close' } as never)
   }
-  const views = () => world.ledger.troubledDatabases(world.wallMs)
+  const views = () => world.ledger.numbers.troubledDatabases(world.wallMs)
   const run = (ms: number, isOrdinary = true): void => {
     for (const endMs = world.wallMs + ms; world.wallMs < endMs; world.pass(random.pick([1, 7, 150]))) {
       for (const task of programs.flatMap(({ tasks }) => tasks)) if (random.chance(0.7)) task.next()

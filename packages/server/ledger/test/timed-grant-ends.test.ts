@@ -287,7 +287,7 @@ await t.test('the preview says whether seats will end', async (t) => {
     { op: 'license.rules', rules: [{ kind: 'max', product: 1, subject: ALL, amount: 1 }] } as const,
   ]
   const seats = changes.map((change) => {
-    const run = world.ledger.preview(change, { wallMs: world.wallMs }) as {
+    const run = world.ledger.licenses.preview(change, { wallMs: world.wallMs }) as {
       steps: Iterable<void>
       result(): Preview
     }

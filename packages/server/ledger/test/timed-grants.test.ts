@@ -37,7 +37,7 @@ await t.test(
     ])
     t.equal(keepers().length, 1)
     t.strictSame(
-      [...world.ledger.liveSessions()].map(({ session }) => session),
+      [...world.ledger.sessions.liveSessions()].map(({ session }) => session),
       [b.session],
       'only b can expire',
     )
@@ -104,7 +104,9 @@ await t.test('namespaces, installation types and all fields keep seats apart', a
 await t.test('a seat is still found after a key has changed the type of its namespace', async (t) => {
   const { world, a } = shop()
   acquire(a, 'ana')
-  const namespaces = [{ namespace: world.ledger.namespaceOf(a.session), installation: 'homologation' }]
+  const namespaces = [
+    { namespace: world.ledger.sessions.namespaceOf(a.session), installation: 'homologation' },
+  ]
   granted(world.install(keyBody([{ id: 1, quantity: 2 }], {}, { serial: 2, namespaces })))
   t.equal(release(a, 'ana'), true)
 })
@@ -156,7 +158,7 @@ await t.test('seats are no sign that a production program is connected', async (
   const { world, a, b } = shop()
   acquire(a, 'ana')
   for (const client of [a, b]) world.expire(client)
-  t.strictSame([world.ledger.hasProductionSessions, world.used(1)], [false, 1])
+  t.strictSame([world.ledger.sessions.hasProductionSessions, world.used(1)], [false, 1])
 })
 
 await t.test("a program lists its own namespace's seats with their ends, page by page", async (t) => {

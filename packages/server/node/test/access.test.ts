@@ -117,7 +117,10 @@ t.test('rights by namespace: which request of which role reaches what', async (t
   }
 
   const nothing = new Restriction({ namespaces: [] })
-  const ledger = { namespaceOf: (session: number) => `of ${session}`, namespacesOfLicense: () => [] }
+  const ledger = {
+    sessions: { namespaceOf: (session: number) => `of ${session}` },
+    licenses: { namespacesOfLicense: () => [] },
+  }
   const lists: string[] = []
   for (const { example, name: op, kind, scope } of operationList) {
     const forbidden = forbiddenIn({ ...(example as object), op } as Operation, nothing, caller, ledger)

@@ -662,7 +662,7 @@ await t.test('people can carry the request and its answer, from the activation o
 await t.test('no read shows the private key, and a test cluster from a backup does not speak', async (t) => {
   const { clock, network, service, erp } = start()
   await erp.activate()
-  const { seed } = erp.ledger.identity!
+  const { seed } = erp.ledger.licenses.identity!
   const reads: readonly ReadRequest[] = [
     { op: 'activation.get' },
     { op: 'key.show' },
@@ -892,7 +892,7 @@ for (const way of ['configured', 'activated in the monitor']) {
     const second = service.vendor
     changeKey(service)
     t.equal(causeOf(await erp.ask({ ...REFRESH, dryRun: true })), 'ok')
-    t.strictSame(erp.ledger.successions, [], 'a look changes nothing')
+    t.strictSame(erp.ledger.licenses.successions, [], 'a look changes nothing')
     t.equal(causeOf(await erp.ask(REFRESH)), 'ok', 'it has slept through one change')
     const { lines } = erp.read({ op: 'history.list', limit: 100 })
     t.strictSame(
@@ -925,7 +925,7 @@ for (const way of ['configured', 'activated in the monitor']) {
     t.equal(causeOf(await later.ask({ op: 'activation.emergency', reason: 'storm' })), 'ok')
     const last = restart(later)
     await last.tick()
-    t.strictSame([last.ledger.successions.length, last.validity.state], [3, 'valid'])
+    t.strictSame([last.ledger.licenses.successions.length, last.validity.state], [3, 'valid'])
     changeKey(service)
     const { file } = answerOf(await last.ask({ op: 'activation.request', sendUsage: false })) as {
       file: string
@@ -936,7 +936,7 @@ for (const way of ['configured', 'activated in the monitor']) {
       dryRun: false,
       force: false,
     } as const
-    t.strictSame([causeOf(await last.ask(carried)), last.ledger.successions.length], ['ok', 4])
+    t.strictSame([causeOf(await last.ask(carried)), last.ledger.licenses.successions.length], ['ok', 4])
     Object.assign(service, { vendor: first, successions: [] })
     t.match(await last.ask(REFRESH), { detail: { reason: 'retiredVendorKey', keyId: first.keyId } })
   })
@@ -950,7 +950,7 @@ await t.test('a succession needs a key that is installed', async (t) => {
     const file = formatKeyFile(withSuccessions(key, service.successions))
     return [
       causeOf(await erp.ask({ op: 'key.install', file, dryRun: false, force: false })),
-      erp.ledger.successions.length,
+      erp.ledger.licenses.successions.length,
     ]
   }
   t.strictSame(await install(5), ['ok', 1])

@@ -76,9 +76,7 @@ t.test('a number that is in doubt for long is a warning', async (t) => {
   const oldest = { inDoubt: 0, sinceMs: undefined as number | undefined }
   const ledger = () => ({
     counts: () => ({ inDoubt: oldest.inDoubt }),
-    oldestDoubtMs: oldest.sinceMs,
-    numbersSetAside: 0,
-    numbersOfLostTransactions: 0,
+    numbers: { oldestDoubtMs: oldest.sinceMs, numbersSetAside: 0, numbersOfLostTransactions: 0 },
   })
   const part = new NumbersInDoubt({ environment: { clock }, ledger, metrics } as unknown as NodeContext)
   t.same(part.warnings(), [])

@@ -117,9 +117,7 @@ t.test('the leader checks when it begins to serve, and daily', async (t) => {
   const integrity = new LicenseIntegrity({
     replica,
     ledger: () => ({
-      restriction: ledger.restriction,
-      identity: ledger.identity,
-      successions: ledger.successions,
+      licenses: ledger.licenses,
       query: (read) => {
         asked.push(clock.nowMs())
         return ledger.query(read)

@@ -187,7 +187,7 @@ await t.test("a validation brings the successor of the vendor's key", async (t) 
   })
   fixture.install(2)
   await fixture.pass(MINUTE_MS)
-  t.strictSame([fixture.results, fixture.replica.ledger.successions], [['validated'], successions])
+  t.strictSame([fixture.results, fixture.replica.ledger.licenses.successions], [['validated'], successions])
   fixture.answer = signed
   fixture.install(3)
   await fixture.pass(MINUTE_MS)
@@ -381,7 +381,7 @@ await t.test('a day on which all products of the largest key were in use is sent
     }
     const hours = { peaks: new Array<number>(24).fill(1), denied: new Array<number>(24).fill(0) }
     const hourlyUse = () => new Map(all.map((key) => [Number(key), hours]))
-    const ledger = { usageOf, hourlyUse } as unknown as Parameters<typeof usageReport>[0]
+    const ledger = { licenses: { usageOf, hourlyUse } } as unknown as Parameters<typeof usageReport>[0]
     const { rows } = usageReport(ledger, { validatedMs: 0, calendarMs: DAY_MS }, { isDetailed: true })
     t.equal(rows.length, products - 1, 'without the refused features that no product stands for')
     t.ok(JSON.stringify(rows).length < ACTIVATION_SIZE_MAX * 0.9)
@@ -403,7 +403,9 @@ await t.test('features never make a request too long', (t) => {
       const keys = by === 'product' ? all : all.flatMap((id) => features.map((name) => `${name}/${id}`))
       return { rows: keys.map((key) => ({ key, ...amounts, denied: 7, refusedUsers: 2 })) }
     }
-    const ledger = { usageOf, hourlyUse: () => new Map() } as unknown as Parameters<typeof usageReport>[0]
+    const ledger = { licenses: { usageOf, hourlyUse: () => new Map() } } as unknown as Parameters<
+      typeof usageReport
+    >[0]
     const since = { validatedMs: 0, calendarMs: 31 * DAY_MS }
     const { rows, nextDay } = usageReport(ledger, since, { isDetailed: true })
     t.ok(JSON.stringify(rows).length < ACTIVATION_SIZE_MAX * 0.9)

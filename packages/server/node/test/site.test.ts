@@ -54,7 +54,7 @@ class Cluster {
   }
 
   get nowMs(): number {
-    return this.ledger.licenseKey().nowMs
+    return this.ledger.licenses.licenseKey().nowMs
   }
 
   pass(ms: number, isOff = false): void {

@@ -303,7 +303,7 @@ export async function runSeed({ seed, trace }: RunOptions): Promise<RunVerdict> 
       return
     }
     const ledger = compareRows(world, cluster)
-    overdue.sessions(ledger.liveSessions(), calls)
+    overdue.sessions(ledger.sessions.liveSessions(), calls)
     for (const sequence of sequencesOf(ledger)) {
       panel.numbers.matches(namespace, sequence)
       overdue.numbers(sequence, calls)

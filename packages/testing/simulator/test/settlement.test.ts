@@ -575,7 +575,7 @@ t.test('a list counts as the daily proof, and a second run records nothing', asy
   erp.post('nf')
   await erp.settle(erp.documents)
   erp.post('nf')
-  t.strictSame([[...erp.ledger.neverReconciled()], await steps()], [[], []])
+  t.strictSame([[...erp.ledger.numbers.neverReconciled()], await steps()], [[], []])
   erp.pass(86_400_000)
   t.strictSame(await steps(), ['record nf'])
 })

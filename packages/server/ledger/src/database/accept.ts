@@ -4,8 +4,9 @@ import { nameOf } from '../names.ts'
 import type { SessionCommand } from '../operation.ts'
 import { type Found, invalid, refuse } from '../result.ts'
 import { countBetween, isValue } from '../sequence/digits.ts'
+import { locateCounter, scopeOf } from '../sequence/locate.ts'
+import { toSafeCount } from '../sequence/record-gap.ts'
 import type { Counter } from '../sequence/sequence.ts'
-import { scopeOf, toSafeCount } from '../sequence/sequences.ts'
 import { checkPeriod } from '../sequence/settle.ts'
 import type { Database } from './database.ts'
 import { type Dismissal, dismissClaim, findClaim } from './dismiss.ts'
@@ -34,7 +35,7 @@ export const sequenceAcceptDatabase: SessionCommand<'sequence.acceptDatabase', L
       return dismissal.ok ? { ok: true, database, dismissal } : dismissal
     }
     if (numbers === undefined) return { ok: true, database }
-    const place = sequences.locate(session, numbers)
+    const place = locateCounter(sequences, session, numbers)
     if (!place.ok) return place
     const { counter, spec } = place
     const { name, from, to } = numbers

@@ -1,5 +1,6 @@
 import { namespaceOf } from '../names.ts'
 import { Doubt } from '../sequence/doubts.ts'
+import { putInDoubt } from '../sequence/reservations.ts'
 import type { Reservation } from '../sequence/sequence.ts'
 import type { State } from '../state.ts'
 import type { Database } from './database.ts'
@@ -32,7 +33,7 @@ export function holdIfBehind({ core, sequences }: State, open: Reservation | Dou
   if (uncommitted?.includes(open instanceof Doubt ? open.id : open.order)) return false
   if (!(open instanceof Doubt)) {
     if (open.order > heldUpTo) return false
-    sequences.doubt(open, { binding, failures, document: DATABASE_BEHIND }, open.owner)
+    putInDoubt(sequences, open, { binding, failures, document: DATABASE_BEHIND }, open.owner)
     return true
   }
   // Do not keep the number in doubt if it was reserved after the database last lost rows or changed its server

@@ -3,10 +3,11 @@ import type { CommandRequest, ReadRequest } from '@tranca/protocol'
 import { CHARACTER_BYTES } from '../capacity/namespace.ts'
 import type { Core } from '../core.ts'
 import type { ClientCommand } from '../entry.ts'
-import { type Owner, type Session, Waiter, type WaiterFields } from '../graph.ts'
+import type { Owner, Session } from '../graph.ts'
 import { limitTable } from '../limits.ts'
 import { type Refusal, type Result, refuse } from '../result.ts'
 import type { ClaimsRow } from '../wait/claims.ts'
+import { Waiter, type WaiterFields } from '../wait/waiter.ts'
 import type { Waiters } from '../wait/waiters.ts'
 
 /**

@@ -1,6 +1,6 @@
 import { expect } from '@tranca/messages'
 import type { RequestOf, ResultOf } from '@tranca/protocol'
-import { type Lack, type Owner, type Session, Waiter, type WaiterFields } from '../graph.ts'
+import type { Owner, Session } from '../graph.ts'
 import {
   IDLE_MS_MAX,
   LINGER_MS_MAX,
@@ -13,6 +13,7 @@ import { isOwner, OWNER_EXPECTED } from '../names.ts'
 import type { OperationResult, SessionCommand } from '../operation.ts'
 import { invalid, type Refusal, refuse } from '../result.ts'
 import type { ClaimsRow, LicenseClaim } from '../wait/claims.ts'
+import { type Lack, Waiter, type WaiterFields } from '../wait/waiter.ts'
 import { LicenseRequest } from './asked.ts'
 import { resolveRequest } from './consumer.ts'
 import { deny, explain, isWaitable } from './explain.ts'

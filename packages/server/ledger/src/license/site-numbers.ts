@@ -3,8 +3,9 @@ import { SITE_COUNTERS_MAX, SITE_RANGES_MAX, SITE_SPANS_MAX } from '../limits.ts
 import { nameKey, nameOf, namespaceOf, withoutBlankEnds } from '../names.ts'
 import type { AuthorizedRange } from '../sequence/authorized.ts'
 import { isAssignedToSite } from '../sequence/hand-over.ts'
+import { scopeKeyOf, scopeOf } from '../sequence/locate.ts'
 import type { Counter } from '../sequence/sequence.ts'
-import { type Sequences, scopeOf } from '../sequence/sequences.ts'
+import type { Sequences } from '../sequence/sequences.ts'
 import {
   common,
   isDecimal,
@@ -239,7 +240,7 @@ function rangeToGive(sequences: Sequences, site: Site, counter: CounterName): Sp
  */
 function ownKeyOf(sequences: Sequences, counter: CounterName): string {
   const key = nameKey(counter.namespace, counter.name)
-  return `${key}\0${sequences.scopeKeyOf(sequences.table.get(key), counter, '')}`
+  return `${key}\0${scopeKeyOf(sequences, sequences.table.get(key), counter, '')}`
 }
 
 function ownCounter(sequences: Sequences, counter: CounterName): Counter | undefined {

@@ -4,7 +4,7 @@ import type { Database } from '../database/database.ts'
 import { surveyOf } from '../database/survey.ts'
 import { byCodeUnits, nameKey, nameOf, namespaceOf } from '../names.ts'
 import type { Read } from '../operation.ts'
-import { scopeOf } from '../sequence/sequences.ts'
+import { periodFor, scopeKeyOf, scopeOf, unknownSequence } from '../sequence/locate.ts'
 import type { State } from '../state.ts'
 
 type Evidence = ResultOf<'sequence.evidence'>
@@ -41,8 +41,8 @@ export const sequenceEvidence: Read<'sequence.evidence'> = (state, { name, scope
     return { ok: true, value: { ...common, ...found, ended, unsettled, hasSequences, uses, tables: [] } }
   }
   const sequence = sequences.table.get(nameKey(namespace, name))
-  if (sequence === undefined) return sequences.unknown(namespace, name)
-  const scopeKey = sequences.scopeKeyOf(sequence, scope, sequences.period(sequence.spec, scope.period))
+  if (sequence === undefined) return unknownSequence(sequences, namespace, name)
+  const scopeKey = scopeKeyOf(sequences, sequence, scope, periodFor(sequences, sequence.spec, scope.period))
   const counter = sequence.counters.get(scopeKey)
   const tables = databases.map((database) => {
     const [oldest] = (counter === undefined ? [] : sequences.databases.confirmedOf(counter))

@@ -8,7 +8,10 @@ import type { Duty } from '../operation.ts'
 import { DONE } from '../result.ts'
 import type { Doubt } from '../sequence/doubts.ts'
 import { gapReasons } from '../sequence/gap-reasons.ts'
+import { setHeldFrom } from '../sequence/holds.ts'
 import { lostReason } from '../sequence/jump.ts'
+import { recordGap } from '../sequence/record-gap.ts'
+import { endReservation, putInDoubt } from '../sequence/reservations.ts'
 import type { Counter } from '../sequence/sequence.ts'
 import type { Sequences } from '../sequence/sequences.ts'
 import type { State } from '../state.ts'
@@ -112,10 +115,10 @@ function endReservations({ sequences }: State, counter: Counter): void {
     if (binding !== undefined) {
       // A number that was reserved for a database transaction becomes a number in doubt, because the transaction may
       // still commit and confirm it.
-      sequences.doubt(reservation, { binding, failures }, owner)
+      putInDoubt(sequences, reservation, { binding, failures }, owner)
       continue
     }
-    sequences.endReservation(reservation)
+    endReservation(sequences, reservation)
     sequences.addFree(counter, value)
   }
 }
@@ -133,7 +136,7 @@ function holdSince(
 ): number {
   // A counter that is still held from an earlier restore keeps its earlier log index, because all numbers since that
   // index are still unknown.
-  if (counter.heldFrom === 0) sequences.hold(counter, index)
+  if (counter.heldFrom === 0) setHeldFrom(sequences, counter, index)
   const namespace = namespaceOf(counter.key)
   const { loss } = sequences.core
   const sinceMs = index === loss?.index ? loss.sinceMs : undefined
@@ -141,7 +144,7 @@ function holdSince(
   for (const [from, to, numbers] of counter.free.takeAll()) {
     const reason = lostReason(counter.heldFrom, gapReasons.openBefore)
     const gap = { from, to, numbers, kind: 'lost' as const, reason, sinceMs }
-    sequences.recordGap(counter, gap, { id: 0, client: by, namespace }, 'restore')
+    recordGap(sequences, counter, gap, { id: 0, client: by, namespace }, 'restore')
     count += 1
     if (count === max) break
   }

@@ -8,8 +8,10 @@ import { nameKey, namespaceOf } from '../names.ts'
 import type { SessionCommand } from '../operation.ts'
 import { READY, refuse } from '../result.ts'
 import { isValue, successor } from '../sequence/digits.ts'
+import { checkHeld, claimAt, setHeldFrom } from '../sequence/holds.ts'
+import { type CounterLookup, locateOpenCounter, prefixAt, scopeKeyOf, scopeOf } from '../sequence/locate.ts'
 import { isPeriod } from '../sequence/period.ts'
-import { type CounterLookup, prefixAt, type Sequences, scopeOf } from '../sequence/sequences.ts'
+import type { Sequences } from '../sequence/sequences.ts'
 
 // Recovers counters that a restored backup lacks, because they began after it was made. A program supplies the
 // definition of such a counter when it draws a number. An administrator supplies its floor, the last number on the
@@ -43,7 +45,7 @@ export const sequenceExpect: SessionCommand<'sequence.expect'> = {
     const sequenceKey = nameKey(namespace, name)
     let all = core.loss.floors ?? []
     for (const { scope, value } of floors) {
-      const scopeKey = sequences.scopeKeyOf(undefined, scope, scope.period ?? '')
+      const scopeKey = scopeKeyOf(sequences, undefined, scope, scope.period ?? '')
       const others = all.filter((one) => one.sequenceKey !== sequenceKey || one.scopeKey !== scopeKey)
       all = [...others, { sequenceKey, scopeKey, value }]
       const change = `${scopeKey.replaceAll('\0', '/')}: - -> ${value}`
@@ -63,8 +65,8 @@ export function noteHeldDraws(sequences: Sequences, session: Session, request: C
   let hasBegun = false
   for (const part of 'parts' in request ? request.parts : [request]) {
     if (part.op !== 'sequence.reserve' && part.op !== 'sequence.next') continue
-    const place = sequences.locateOpen(session, part)
-    if (!place.ok || place.counter !== undefined || sequences.checkHeld(part.name, place) === undefined)
+    const place = locateOpenCounter(sequences, session, part)
+    if (!place.ok || place.counter !== undefined || checkHeld(sequences, part.name, place) === undefined)
       continue
     if (noteNewCounter(sequences, session, place)) hasBegun = true
   }
@@ -100,7 +102,7 @@ function beginAtFloors(sequences: Sequences, session: Session, asked: CounterLoo
   const starts = open.flatMap((floor) => {
     const place = { ...asked, scopeKey: floor.scopeKey, period: scopeOf(floor).period }
     const value = lastNumberOf(floor, place)
-    return value === undefined || value < (sequences.claimAt(place) ?? '') ? [] : [{ place, value }]
+    return value === undefined || value < (claimAt(sequences, place) ?? '') ? [] : [{ place, value }]
   })
   if (starts.length < open.length || checkNames(core, counters, session.namespace, 'counters', own.length))
     return false
@@ -108,7 +110,7 @@ function beginAtFloors(sequences: Sequences, session: Session, asked: CounterLoo
   for (const { place, value } of starts) {
     const counter = sequences.moveTo(place, value, session, '')
     sequences.noteFirst(place, counter, successor(value, place.spec.digits))
-    sequences.hold(counter, 0)
+    setHeldFrom(sequences, counter, 0)
     claims.answer(counter)
   }
   return true

@@ -4,6 +4,7 @@ import { type Detail, type Refusal, refuse } from '../result.ts'
 import type { Authorization } from '../sequence/authorized.ts'
 import { type EmergencyEntry, TWICE } from '../sequence/emergencies.ts'
 import { isUnfiled } from '../sequence/filing.ts'
+import { isHeldOrClaimed } from '../sequence/holds.ts'
 import { endOfPeriodMs, periodOf } from '../sequence/period.ts'
 import type { Reconciliation } from '../sequence/reconciliation.ts'
 import type { Counter, Sequence } from '../sequence/sequence.ts'
@@ -97,7 +98,7 @@ function checkOpenNumbers({ sequences }: State, counter: Counter): Refusal | und
     })
   }
   if (counter.inDoubt > 0) return obstacleAt(key, 'inDoubt')
-  if (sequences.isHeldOrClaimed(counter)) return obstacleAt(key, 'held')
+  if (isHeldOrClaimed(sequences, counter)) return obstacleAt(key, 'held')
   return sequences.databases.lostOf(counter).length > 0 ? obstacleAt(key, 'missing') : undefined
 }
 

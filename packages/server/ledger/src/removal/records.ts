@@ -1,6 +1,6 @@
 import { prefixOf } from '@tranca/protocol/internal'
+import { scopeOf } from '../sequence/locate.ts'
 import type { Counter, Gap } from '../sequence/sequence.ts'
-import { scopeOf } from '../sequence/sequences.ts'
 import { copySpec } from '../sequence/spec.ts'
 import { type Item, partsOf } from './selection.ts'
 

@@ -7,8 +7,10 @@ import type { SessionCommand } from '../operation.ts'
 import { closedNamespaces } from '../recovery/hold.ts'
 import { changeLoss, forgetNewCounters } from '../recovery/new-counters.ts'
 import { type Found, invalid, type Refusal, refuse } from '../result.ts'
+import { claimAt, setHeldFrom } from './holds.ts'
+import { placeOf, scopeOf, unknownSequence } from './locate.ts'
 import type { Counter } from './sequence.ts'
-import { placeOf, type Sequences, scopeOf } from './sequences.ts'
+import type { Sequences } from './sequences.ts'
 import { countersByTableKey } from './table-keys.ts'
 
 // The operation `sequence.accept`. After a restore, an administrator declares that the lost log entries issued no
@@ -31,7 +33,7 @@ export const sequenceAccept: SessionCommand<'sequence.accept', Looked> = {
       return refuse('badReason', { length: reason.length, min: 1, max: REASON_LENGTH_MAX })
     }
     const sequence = sequences.table.get(nameKey(namespace, name))
-    if (name !== '' && sequence === undefined) return sequences.unknown(namespace, name)
+    if (name !== '' && sequence === undefined) return unknownSequence(sequences, namespace, name)
     const accepted = core.loss?.accepted ?? []
     const isNew = name === '' && blocksNewCounters(core.loss, namespace)
     if (isNew && accepted.length >= ACCEPTED_MAX) return refuse('namesExceeded', { max: ACCEPTED_MAX })
@@ -65,14 +67,14 @@ export const acceptStep: Step<'accept'> = ({ sequences, core }, work) => {
   const max = heavyStepMax(core.limits)
   const counters = sequences.heldCounters.table.take(work.prefix, work.after, max)
   for (const counter of counters) {
-    if (counter.heldFrom <= work.index && sequences.claimAt(placeOf(counter)) === undefined)
+    if (counter.heldFrom <= work.index && claimAt(sequences, placeOf(counter)) === undefined)
       release(sequences, counter)
   }
   return counters.length < max ? undefined : { ...work, after: counters.at(-1)!.key }
 }
 
 function release(sequences: Sequences, counter: Counter): void {
-  sequences.hold(counter, 0)
+  setHeldFrom(sequences, counter, 0)
   sequences.claims.answer(counter)
 }
 
@@ -81,7 +83,7 @@ function release(sequences: Sequences, counter: Counter): void {
  * of them. The refusal names the first of these counters.
  */
 function checkClaims(sequences: Sequences, namespace: string, prefix: string): Refusal | undefined {
-  const committedOf = (counter: Counter) => sequences.claimAt(placeOf(counter))
+  const committedOf = (counter: Counter) => claimAt(sequences, placeOf(counter))
   const claimed = [...sequences.claims.table.in(namespace).keys()].map(nameOf)
   const [first] = countersByTableKey(sequences, namespace, claimed)
     .filter((one) => one.heldFrom > 0 && one.key.startsWith(prefix) && committedOf(one) !== undefined)

@@ -5,8 +5,10 @@ import { byCodeUnits, isOwner, nameOf, OWNER_EXPECTED } from '../names.ts'
 import type { SessionCommand } from '../operation.ts'
 import { type Found, invalid, refuse } from '../result.ts'
 import { countBetween } from './digits.ts'
+import { locateCounter, scopeOf } from './locate.ts'
+import { toSafeCount } from './record-gap.ts'
 import type { Counter } from './sequence.ts'
-import { type Sequences, scopeOf, toSafeCount } from './sequences.ts'
+import type { Sequences } from './sequences.ts'
 import { checkPeriod } from './settle.ts'
 
 // The operation `sequence.attest`. The ledger writes a report on the numbers of one counter for an auditor. The ledger
@@ -23,7 +25,7 @@ export const sequenceAttest: SessionCommand<'sequence.attest', Looked> = {
   look({ sequences, core }, session, request) {
     const { owner, name } = request
     if (!isOwner(owner)) return invalid('owner', owner, OWNER_EXPECTED)
-    const place = sequences.locate(session, request)
+    const place = locateCounter(sequences, session, request)
     if (!place.ok) return place
     const bad = checkPeriod(place, request) ?? core.namespaces.check(session.namespace, 'reports')
     if (bad !== undefined) return bad

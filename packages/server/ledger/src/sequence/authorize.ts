@@ -9,7 +9,10 @@ import { type AuthorizedRange, withLocalRanges } from './authorized.ts'
 import { checkOffset } from './definition.ts'
 import { countBetween, isValue } from './digits.ts'
 import { checkHandedOver, withClusters } from './hand-over.ts'
-import { type CounterLookup, type Sequences, toSafeCount } from './sequences.ts'
+import type { CounterLookup } from './locate.ts'
+import { locateOpenCounter } from './locate.ts'
+import { toSafeCount } from './record-gap.ts'
+import type { Sequences } from './sequences.ts'
 
 // The operation `sequence.authorize`. An administrator enters the ranges of numbers that the tax authority has
 // authorized for a counter. Numbers that were already issued are not affected.
@@ -20,7 +23,7 @@ export const sequenceAuthorize: SessionCommand<'sequence.authorize', CounterLook
   look({ sequences, emergencies }, session, request) {
     const { owner, name, reason, ranges } = request
     if (!isOwner(owner)) return invalid('owner', owner, OWNER_EXPECTED)
-    const place = sequences.locateOpen(session, request)
+    const place = locateOpenCounter(sequences, session, request)
     if (!place.ok) return place
     const { kind, digits, reset, width } = place.spec
     if (kind !== 'gapless') return refuse('wrongKind', { name, kind, wanted: 'gapless' })

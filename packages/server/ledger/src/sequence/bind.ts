@@ -2,6 +2,7 @@ import { expect } from '@tranca/messages'
 import { nameKey } from '../names.ts'
 import type { SessionCommand } from '../operation.ts'
 import { type Found, invalid, refuse } from '../result.ts'
+import { unknownSequence } from './locate.ts'
 import type { Sequence } from './sequence.ts'
 import { copySpec } from './spec.ts'
 
@@ -17,7 +18,7 @@ interface Looked extends Found {
 export const sequenceBind: SessionCommand<'sequence.bind', Looked> = {
   look({ sequences, emergencies }, { namespace }, { name, database }) {
     const sequence = sequences.table.get(nameKey(namespace, name))
-    if (sequence === undefined) return sequences.unknown(namespace, name)
+    if (sequence === undefined) return unknownSequence(sequences, namespace, name)
     if (database === undefined) return { ok: true, sequence }
     const { key, spec, isChained } = sequence
     if (spec.kind !== 'gapless') return refuse('wrongKind', { name, kind: spec.kind, wanted: 'gapless' })

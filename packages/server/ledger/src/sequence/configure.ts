@@ -5,6 +5,7 @@ import type { SessionCommand } from '../operation.ts'
 import { DONE, type Found, invalid, refuse } from '../result.ts'
 import type { State } from '../state.ts'
 import { recordChanges, settingsOf } from './changes.ts'
+import { unknownSequence } from './locate.ts'
 import type { Sequence } from './sequence.ts'
 import { isWhole } from './spec.ts'
 
@@ -20,7 +21,7 @@ export const sequenceConfigure: SessionCommand<'sequence.configure', Looked> = {
     if (jumpMax !== undefined && !isWhole(jumpMax, 0, Number.MAX_SAFE_INTEGER))
       return invalid('jumpMax', jumpMax, expect('wholeNumber'))
     const sequence = sequences.table.get(nameKey(namespace, name))
-    if (sequence === undefined) return sequences.unknown(namespace, name)
+    if (sequence === undefined) return unknownSequence(sequences, namespace, name)
     const { kind } = sequence.spec
     if (chained === true && kind !== 'gapless') return refuse('wrongKind', { name, kind, wanted: 'gapless' })
     return { ok: true, sequence }

@@ -5,6 +5,7 @@ import { refuse } from '../result.ts'
 import type { State } from '../state.ts'
 import { Doubt } from './doubts.ts'
 import { changeFailures, setFailing } from './failing.ts'
+import { endReservation } from './reservations.ts'
 import type { Counter, Reservation } from './sequence.ts'
 import { findOpen, recordSettlement, type SettlementTarget } from './settle.ts'
 
@@ -56,7 +57,7 @@ export function endConfirmed(
   open: Reservation | Doubt,
 ): void {
   if (open instanceof Doubt) sequences.doubts.remove(open)
-  else sequences.endReservation(open)
+  else endReservation(sequences, open)
   // Detect a manual confirmation of a number that was kept in doubt because its database may have lost rows (`isHeld`).
   // A confirmation counts as manual if it does not come from the session that reserved the number. The person who
   // confirms it knows that the row is missing, so later checks of the database must not expect the row.

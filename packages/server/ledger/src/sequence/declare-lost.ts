@@ -10,8 +10,8 @@ import type { Doubt } from './doubts.ts'
 import { cutOut } from './emergency-records.ts'
 import { lookAtGap } from './gap.ts'
 import { byMonth, issuedMs } from './gap-dates.ts'
+import { recordGap, toSafeCount } from './record-gap.ts'
 import { type Counter, Gap } from './sequence.ts'
-import { toSafeCount } from './sequences.ts'
 
 // The operation `sequence.declareLost`. A database was set back to an earlier state, and has lost the documents with a
 // range of numbers. These numbers become gap records, which can be declared to the tax authority. Repeating the
@@ -62,7 +62,7 @@ export const sequenceDeclareLost: SessionCommand<'sequence.declareLost', Looked>
         sequences.settlements.find(counter.key, run.from)?.wallMs ??
         issuedMs(counter, run.from)
       const gap = { ...run, numbers, sinceMs, kind: 'declared', reason, wasConfirmed: true } as const
-      count += sequences.recordGap(counter, gap, session, owner)
+      count += recordGap(sequences, counter, gap, session, owner)
     }
     if (count > 0)
       recordCounter(state, 'sequence.gap', session, counter, { change: `${from}..${to}`, reason })

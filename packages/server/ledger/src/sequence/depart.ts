@@ -3,6 +3,7 @@ import { NAME_LENGTH_MAX } from '../limits.ts'
 import type { SessionCommand } from '../operation.ts'
 import { invalid } from '../result.ts'
 import { Doubt, isOfLostHolder } from './doubts.ts'
+import { checkDoubts, putInDoubt } from './reservations.ts'
 import { findOpen, type SettlementTarget } from './settle.ts'
 
 // The operation `sequence.depart` reports that the document with a reserved number is being sent out, for example to
@@ -22,7 +23,7 @@ export const sequenceDepart: SessionCommand<'sequence.depart', Leaving> = {
     const found = findOpen(sequences, session, request)
     if (!found.ok) return found
     return (
-      (found.open instanceof Doubt ? undefined : sequences.checkDoubts(session, false)) ?? (found as Leaving)
+      (found.open instanceof Doubt ? undefined : checkDoubts(sequences, session, false)) ?? (found as Leaving)
     )
   },
 
@@ -35,7 +36,7 @@ export const sequenceDepart: SessionCommand<'sequence.depart', Leaving> = {
       sequences.doubts.unbind(open)
       return { ok: true, value: { value, id: open.id } }
     }
-    sequences.doubt(open, { document }, { session, name: owner })
+    putInDoubt(sequences, open, { document }, { session, name: owner })
     return { ok: true, value: { value, id: open.order } }
   },
 }

@@ -8,8 +8,9 @@ import { recordCounter } from './changes.ts'
 import { countBetween, isValue } from './digits.ts'
 import { cutOut } from './emergency-records.ts'
 import { isOpenFiling, RECONCILE } from './filing.ts'
+import { locateCounter } from './locate.ts'
+import { toSafeCount } from './record-gap.ts'
 import { type Counter, Gap } from './sequence.ts'
-import { toSafeCount } from './sequences.ts'
 import { checkPeriod } from './settle.ts'
 
 // The operation `sequence.documented` reports that the application's documents do have certain numbers, although the
@@ -21,7 +22,7 @@ interface Looked extends Found {
 
 export const sequenceDocumented: SessionCommand<'sequence.documented', Looked> = {
   look({ sequences }, session, request) {
-    const place = sequences.locate(session, request)
+    const place = locateCounter(sequences, session, request)
     if (!place.ok) return place
     const { counter, spec } = place
     const expected = expect(spec.digits, { count: spec.width })

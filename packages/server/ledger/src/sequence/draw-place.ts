@@ -3,9 +3,10 @@ import { NUMBER_GUARDS_LEVEL } from '../levels.ts'
 import type { Refusal } from '../result.ts'
 import type { State } from '../state.ts'
 import { noteIgnoredSettings } from './ignored-settings.ts'
+import type { CounterLookup } from './locate.ts'
 import { noteSeed, seedOf } from './seeds.ts'
 import type { Counter } from './sequence.ts'
-import type { CounterLookup, Sequences } from './sequences.ts'
+import type { Sequences } from './sequences.ts'
 import { checkLateSeedForm, checkSlips, type Draw, hasUsedNumber, isSeedLate, lateSeed } from './slips.ts'
 
 // The steps that `sequence.reserve` and `sequence.next` share: which counter a draw uses, and where a new one begins.

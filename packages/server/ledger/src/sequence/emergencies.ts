@@ -6,8 +6,8 @@ import type { Core } from '../core.ts'
 import { byCodeUnits, namespaceOf, withoutBlankEnds } from '../names.ts'
 import { type Refusal, refuse } from '../result.ts'
 import type { Row, RowKey } from '../rows.ts'
+import type { CounterLookup } from './locate.ts'
 import type { Gap } from './sequence.ts'
-import type { CounterLookup } from './sequences.ts'
 
 /**
  * The filing code that marks a gap record whose numbers may be on two documents. The code raises an alarm, which ends

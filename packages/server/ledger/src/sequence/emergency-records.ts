@@ -5,8 +5,8 @@ import type { State } from '../state.ts'
 import { advance, countBetween, successor } from './digits.ts'
 import { TWICE } from './emergencies.ts'
 import { gapReasons } from './gap-reasons.ts'
+import { recordGap, toSafeCount } from './record-gap.ts'
 import { type Counter, Gap } from './sequence.ts'
-import { toSafeCount } from './sequences.ts'
 
 /** The owner name on the gap records that are written for numbers issued in emergency mode (without the cluster). */
 export const EMERGENCY = 'emergency'
@@ -46,7 +46,8 @@ export function recordRun(state: State, session: Session, counter: Counter, run:
   const numbers = countBetween(from, to, counter.sequence.spec.digits)
   const kind = verdict === 'unused' ? 'declared' : 'jump'
   const dated = { sinceMs: gap?.record.wallMs, isUsed: verdict !== 'unused' }
-  sequences.recordGap(
+  recordGap(
+    sequences,
     counter,
     { from, to, kind, reason: reasons[verdict], numbers, ...dated },
     session,

@@ -15,8 +15,11 @@ import {
   recordRun,
 } from './emergency-records.ts'
 import { RECONCILE } from './filing.ts'
+import type { CounterLookup } from './locate.ts'
+import { checkCounterRoom, locateCounter } from './locate.ts'
+import { nextNew } from './next-value.ts'
+import { endReservation } from './reservations.ts'
 import type { Counter, Gap, Reservation } from './sequence.ts'
-import { type CounterLookup, nextNew } from './sequences.ts'
 import { recordSettlement } from './settle.ts'
 
 // The operation `sequence.emergencyUse` reports numbers that programs have issued without the cluster, so that the
@@ -56,7 +59,7 @@ export const sequenceEmergencyUse: SessionCommand<'sequence.emergencyUse', Looke
   look({ sequences, emergencies }, session, request) {
     // The numbers of a report are on documents already, so an offset that nobody has stated must not refuse it.
     const spec = request.spec && { ...request.spec, lacksOffset: false }
-    const found = sequences.locate(session, spec ? { ...request, spec } : request)
+    const found = locateCounter(sequences, session, spec ? { ...request, spec } : request)
     if (!found.ok && (found.cause === 'periodClosed' || found.cause === 'sequenceRemoved'))
       return (
         emergencies.checkRoom(session.namespace) ?? {
@@ -70,7 +73,7 @@ export const sequenceEmergencyUse: SessionCommand<'sequence.emergencyUse', Looke
     const place = found.ok ? found : undefined
     const misfit = valuesOf(request).find((value) => !isValidValue(value, place))
     const bad =
-      (place && sequences.checkRoom(place)) ??
+      (place && checkCounterRoom(sequences, place)) ??
       (misfit === undefined ? undefined : emergencies.checkRoom(session.namespace))
     return bad ?? { ok: true, place, misfit }
   },
@@ -250,7 +253,7 @@ function isSent(open: Reservation | Doubt): boolean {
 
 function endReservationOrDoubt({ sequences }: State, open: Reservation | Doubt): void {
   if (open instanceof Doubt) sequences.doubts.remove(open)
-  else sequences.endReservation(open)
+  else endReservation(sequences, open)
 }
 
 function valuesOf({ last, used, unused }: Request): readonly string[] {

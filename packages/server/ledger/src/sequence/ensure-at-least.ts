@@ -5,8 +5,11 @@ import { recordCounter } from './changes.ts'
 import { countBetween } from './digits.ts'
 import { markSmallerNumbersInUse } from './in-use.ts'
 import { jump, lookAtJump } from './jump.ts'
+import type { CounterLookup } from './locate.ts'
+import { nextNew } from './next-value.ts'
+import { toSafeCount } from './record-gap.ts'
 import { hasSeed, isOfEarlierPeriod, noteSeed } from './seeds.ts'
-import { type CounterLookup, nextNew, type Sequences, toSafeCount } from './sequences.ts'
+import type { Sequences } from './sequences.ts'
 
 // The operation `sequence.ensureAtLeast` reports that `value` is already in use, so the counter jumps past it. The
 // skipped numbers become one gap record. `markSmallerNumbersInUse` decides what happens to smaller free numbers.

@@ -76,3 +76,9 @@ export function passOverBelow(sequences: Sequences, counter: Counter, largest: s
   if (failing !== undefined && failing.value < largest && failing.violations + failing.unexplained > 1)
     changeFailures(sequences, counter, ({ passedOver }) => passedOver.add(failing.value))
 }
+
+export function forgetFailures(sequences: Sequences, counter: Counter, from: string, to: string): void {
+  if (counter.failures !== undefined) changeFailures(sequences, counter, (all) => all.forget(from, to))
+  const { failing } = counter
+  if (failing !== undefined && from <= failing.value && failing.value <= to) setFailing(sequences, counter)
+}

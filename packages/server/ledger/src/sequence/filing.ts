@@ -6,6 +6,8 @@ import { isOwner, nameKey, OWNER_EXPECTED } from '../names.ts'
 import type { SessionCommand } from '../operation.ts'
 import { type Found, invalid, refuse } from '../result.ts'
 import { changedMeanwhile, seenIn } from '../seen.ts'
+import { isHeldOrClaimed } from './holds.ts'
+import { unknownSequence } from './locate.ts'
 import { periodOf } from './period.ts'
 import { isOnDocument } from './reconciled.ts'
 import type { Counter, Filing, Gap } from './sequence.ts'
@@ -47,7 +49,7 @@ export const sequenceFile: SessionCommand<'sequence.file', Looked> = {
     const { owner, name, gaps: ids, state, protocol, code } = request
     if (!isOwner(owner)) return invalid('owner', owner, OWNER_EXPECTED)
     const sequence = sequences.table.get(nameKey(namespace, name))
-    if (sequence === undefined) return sequences.unknown(namespace, name)
+    if (sequence === undefined) return unknownSequence(sequences, namespace, name)
     if (!Object.hasOwn(allowedPreviousStates, state))
       return invalid('state', state, expect('anyOf', { options: Object.keys(allowedPreviousStates) }))
     if (state === 'accepted' && protocol === '') return invalid('protocol', protocol, expect('protocol'))
@@ -111,7 +113,7 @@ export function withholding(
   gap: Pick<GapRecord, 'from' | 'to' | 'filing'> & { readonly kind?: GapRecord['kind'] },
 ): Withheld {
   const { spec, mustFile = spec.kind === 'gapless' } = counter.sequence
-  if (sequences.isHeldOrClaimed(counter)) return { withheld: 'held' }
+  if (isHeldOrClaimed(sequences, counter)) return { withheld: 'held' }
   if (isOnDocument(sequences, counter, gap)) return { withheld: 'document' }
   if (!mustFile) return { withheld: 'exempt' }
   const isSkipped = gap.kind === 'lost' || gap.kind === 'jump'

@@ -9,9 +9,12 @@ import { recordCounter } from './changes.ts'
 import { countBetween, isValue, reaches } from './digits.ts'
 import type { Doubt } from './doubts.ts'
 import { byMonth } from './gap-dates.ts'
+import type { CounterLookup } from './locate.ts'
+import { locateCounter } from './locate.ts'
+import { recordGap } from './record-gap.ts'
 import { lateStartOf } from './seeds.ts'
 import type { Counter } from './sequence.ts'
-import type { CounterLookup, Sequences } from './sequences.ts'
+import type { Sequences } from './sequences.ts'
 import { checkPeriod } from './settle.ts'
 
 // The operation `sequence.gap` declares a range of numbers as a gap, so that they are never issued again. This is the
@@ -58,7 +61,8 @@ export const sequenceGap: SessionCommand<'sequence.gap', Looked> = {
     let count = 0
     for (const run of byMonth(counter, from, to)) {
       const numbers = countBetween(run.from, run.to, counter.sequence.spec.digits)
-      count += sequences.recordGap(
+      count += recordGap(
+        sequences,
         counter,
         { ...run, kind: 'declared', reason, numbers, sinceMs },
         session,
@@ -94,7 +98,7 @@ export function lookAtGap(
   if (typeof reason !== 'string' || reason.length < REASON_LENGTH_MIN || reason.length > REASON_LENGTH_MAX) {
     return refuse('badReason', { length: reason.length, min: REASON_LENGTH_MIN, max: REASON_LENGTH_MAX })
   }
-  const place = sequences.locate(session, request)
+  const place = locateCounter(sequences, session, request)
   if (!place.ok) return place
   const { kind, digits, width } = place.spec
   if (kind !== 'gapless') return refuse('wrongKind', { name, kind, wanted: 'gapless' })

@@ -2,9 +2,9 @@ import { withScope } from '@tranca/protocol/internal'
 import type { SequenceSpec } from '../contract.ts'
 import type { Core } from '../core.ts'
 import type { Session } from '../graph.ts'
+import { scopeOf } from './locate.ts'
 import type { IgnoredSettings } from './period-rows.ts'
 import type { Counter } from './sequence.ts'
-import { scopeOf } from './sequences.ts'
 
 // The definition (`spec`) that a client sends with a request for a number never changes an existing sequence. If that
 // definition would produce different numbers or prefixes, this file records the difference as a warning for the

@@ -5,8 +5,9 @@ import { nameOf, namespaceOf, pageSize, withNext } from '../names.ts'
 import type { Read } from '../operation.ts'
 import type { Row } from '../rows.ts'
 import type { Doubt } from './doubts.ts'
+import { scopeOf } from './locate.ts'
 import type { Reservation } from './sequence.ts'
-import { type Sequences, scopeOf } from './sequences.ts'
+import type { Sequences } from './sequences.ts'
 
 /**
  * The read `sequence.inDoubt` lists the numbers in doubt in the order of their ids, so the oldest reservation comes

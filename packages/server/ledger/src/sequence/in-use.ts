@@ -1,5 +1,6 @@
 import type { Session } from '../graph.ts'
 import { changeFailures, passOverBelow } from './failing.ts'
+import { recordGap } from './record-gap.ts'
 import type { Counter } from './sequence.ts'
 import type { Sequences } from './sequences.ts'
 
@@ -31,7 +32,8 @@ export function markSmallerNumbersInUse(
     .map(([from, to]) => ({ from, to: to < value ? to : value }))
   for (const { from, to } of runs) {
     const numbers = free.remove(from, to)
-    sequences.recordGap(
+    recordGap(
+      sequences,
       counter,
       { from, to, numbers, kind: 'jump', reason, sinceMs: counter.freeChangedMs },
       session,

@@ -7,9 +7,14 @@ import { invalid, type Refusal, refuse } from '../result.ts'
 import { countBetween, isValue, successor } from './digits.ts'
 import { lostMs } from './gap-dates.ts'
 import { gapReasons } from './gap-reasons.ts'
+import { isHeldOrClaimed } from './holds.ts'
 import { markSmallerNumbersInUse } from './in-use.ts'
+import type { CounterLookup } from './locate.ts'
+import { checkCounterRoom, locateCounter } from './locate.ts'
+import { nextNew } from './next-value.ts'
+import { recordGap } from './record-gap.ts'
 import type { Counter } from './sequence.ts'
-import { type CounterLookup, nextNew, type Sequences } from './sequences.ts'
+import type { Sequences } from './sequences.ts'
 
 // The code that `sequence.ensureAtLeast` and `sequence.set` share. Both make a counter jump, so that it continues after
 // a value that is already in use.
@@ -23,18 +28,18 @@ export function lookAtJump(sequences: Sequences, session: Session, request: Jump
   if (typeof reason !== 'string' || reason.length < 1 || reason.length > REASON_LENGTH_MAX) {
     return refuse('badReason', { length: reason.length, min: 1, max: REASON_LENGTH_MAX })
   }
-  const place = sequences.locate(session, request)
+  const place = locateCounter(sequences, session, request)
   if (!place.ok) return place
   const { sequenceKey, scopeKey, counter } = place
   // Allow `sequence.set` on a closed counter if it is on hold after a restore, because the counter cannot be removed
   // until an administrator has set it.
   const isRelease =
-    request.op === 'sequence.set' && counter !== undefined && sequences.isHeldOrClaimed(counter)
+    request.op === 'sequence.set' && counter !== undefined && isHeldOrClaimed(sequences, counter)
   const closed = isRelease ? undefined : sequences.closures.check(sequenceKey, scopeKey, counter)
   if (closed !== undefined) return closed
   const { digits, width } = place.spec
   if (!isValue(value, digits, width)) return invalid('value', value, expect(digits, { count: width }))
-  return sequences.checkRoom(place) ?? place
+  return checkCounterRoom(sequences, place) ?? place
 }
 
 /**
@@ -77,6 +82,6 @@ export function jump(
       ? { kind: 'jump' as const, reason }
       : { kind: 'lost' as const, reason: lostReason(heldFrom, reason) }
   const sinceMs = heldFrom > 0 || isLost ? lostMs(sequences.core, heldFrom, movedMs) : undefined
-  sequences.recordGap(counter, { from, to: value, numbers, sinceMs, ...why }, session, owner)
+  recordGap(sequences, counter, { from, to: value, numbers, sinceMs, ...why }, session, owner)
   return counter
 }

@@ -4,6 +4,7 @@ import { nameKey } from '../names.ts'
 import type { Read } from '../operation.ts'
 import { invalid } from '../result.ts'
 import { isValue } from './digits.ts'
+import { periodFor, scopeKeyOf, unknownSequence } from './locate.ts'
 import type { Counter } from './sequence.ts'
 import type { Sequences } from './sequences.ts'
 
@@ -15,12 +16,12 @@ type Fate = Omit<ResultOf<'sequence.lookup'>, 'name' | 'scope' | 'value'>
  */
 export const sequenceLookup: Read<'sequence.lookup'> = ({ sequences }, { name, scope, value }, namespace) => {
   const sequence = sequences.table.get(nameKey(namespace, name))
-  if (sequence === undefined) return sequences.unknown(namespace, name)
+  if (sequence === undefined) return unknownSequence(sequences, namespace, name)
   const { digits, width } = sequence.spec
   if (!isValue(value, digits, width)) return invalid('value', value, expect(digits, { count: width }))
   const { company, branch } = scope
-  const period = sequences.period(sequence.spec, scope.period)
-  const scopeKey = sequences.scopeKeyOf(sequence, scope, period)
+  const period = periodFor(sequences, sequence.spec, scope.period)
+  const scopeKey = scopeKeyOf(sequences, sequence, scope, period)
   const counter = sequence.counters.get(scopeKey)
   const gone = sequences.closures.checkGone(sequence.key, scopeKey, counter)
   if (gone !== undefined) return gone

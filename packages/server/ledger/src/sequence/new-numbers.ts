@@ -1,6 +1,6 @@
 import { type Refusal, refuse } from '../result.ts'
 import { isValue, successor } from './digits.ts'
-import type { CounterLookup } from './sequences.ts'
+import type { CounterLookup } from './locate.ts'
 
 /**
  * Refuses a seed (the last used number, after which a new counter begins) that is not a valid number of the sequence.

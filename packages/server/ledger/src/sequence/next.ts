@@ -5,8 +5,9 @@ import type { SessionCommand } from '../operation.ts'
 import { type Found, invalid, refuse } from '../result.ts'
 import { advance } from './digits.ts'
 import { type DrawPlace, noteDraw, placeOfDraw } from './draw-place.ts'
+import { checkHeld } from './holds.ts'
+import { checkCounterRoom, locateOpenCounter, prefixAt } from './locate.ts'
 import { checkSeed, firstNew, overflow } from './new-numbers.ts'
-import { prefixAt } from './sequences.ts'
 import { isWhole } from './spec.ts'
 
 // The operation `sequence.next` issues one number, or a block of numbers, from a sequence of the kind `fast`. These
@@ -25,17 +26,17 @@ export const sequenceNext: SessionCommand<'sequence.next', Looked> = {
     if (!isOwner(owner)) return invalid('owner', owner, OWNER_EXPECTED)
     if (!isWhole(count, 1, BLOCK_MAX))
       return invalid('count', count, expect('range', { min: 1, max: BLOCK_MAX }))
-    const named = sequences.locateOpen(session, request)
+    const named = locateOpenCounter(sequences, session, request)
     if (!named.ok) return named
     const { kind, digits } = named.spec
     if (kind !== 'fast') return refuse('wrongKind', { name, kind, wanted: 'fast' })
     const place =
-      sequences.checkHeld(name, named) ??
+      checkHeld(sequences, name, named) ??
       emergencies.checkDraw(name, named, undefined) ??
       placeOfDraw(state, named, request)
     if (!place.ok) return place
     const seedIfAbsent = place.seed
-    const bad = checkSeed(place, seedIfAbsent) ?? sequences.checkRoom(place)
+    const bad = checkSeed(place, seedIfAbsent) ?? checkCounterRoom(sequences, place)
     if (bad !== undefined) return bad
     const first = firstNew(place, seedIfAbsent)
     const last = count === 1 || first === undefined ? first : advance(first, BigInt(count - 1), digits)

@@ -1,6 +1,7 @@
 import type { ResultOf } from '@tranca/protocol'
 import { byCodeUnits, nameKey, withNext } from '../names.ts'
 import type { Read } from '../operation.ts'
+import { periodFor, scopeKeyOf, unknownSequence } from './locate.ts'
 import type { Counter } from './sequence.ts'
 import type { Sequences } from './sequences.ts'
 import { holesOf } from './stranded.ts'
@@ -20,9 +21,9 @@ const RUNS_MAX = 5_000
 export const sequenceNumbers: Read<'sequence.numbers'> = ({ sequences }, request, namespace, nowMs) => {
   const { name, scope, sinceMs, after = '' } = request
   const sequence = sequences.table.get(nameKey(namespace, name))
-  if (sequence === undefined) return sequences.unknown(namespace, name)
-  const period = sequences.period(sequence.spec, scope.period)
-  const scopeKey = sequences.scopeKeyOf(sequence, scope, period)
+  if (sequence === undefined) return unknownSequence(sequences, namespace, name)
+  const period = periodFor(sequences, sequence.spec, scope.period)
+  const scopeKey = scopeKeyOf(sequences, sequence, scope, period)
   const counter = sequence.counters.get(scopeKey)
   const gone = sequences.closures.checkGone(sequence.key, scopeKey, counter)
   if (gone !== undefined) return gone

@@ -2,9 +2,10 @@ import { nameKey } from '../names.ts'
 import type { Read } from '../operation.ts'
 import { type Authorization, type AuthorizedRange, rangeOf } from './authorized.ts'
 import { countBetween, successor } from './digits.ts'
+import { scopeKeyOf, unknownSequence } from './locate.ts'
 import { periodOf } from './period.ts'
+import { toSafeCount } from './record-gap.ts'
 import type { Counter } from './sequence.ts'
-import { toSafeCount } from './sequences.ts'
 
 /**
  * The read `sequence.ranges` lists a counter's authorized ranges with their state, the count of numbers left, and a
@@ -16,8 +17,8 @@ export const sequenceRanges: Read<'sequence.ranges'> = (
   namespace,
 ) => {
   const sequence = sequences.table.get(nameKey(namespace, name))
-  if (sequence === undefined) return sequences.unknown(namespace, name)
-  const scopeKey = sequences.scopeKeyOf(sequence, scope, '')
+  if (sequence === undefined) return unknownSequence(sequences, namespace, name)
+  const scopeKey = scopeKeyOf(sequences, sequence, scope, '')
   const authorization = sequences.authorized.get(`${sequence.key}\0${scopeKey}`)
   if (authorization === undefined) return { ok: true, value: { ranges: [] } }
   const nowMs = licenses.validity.nowMs()

@@ -4,11 +4,15 @@ import type { Read } from '../operation.ts'
 import { isFailing } from '../stops/failing-counters.ts'
 import { countAfter } from './digits.ts'
 import { isUnfiled, withholding } from './filing.ts'
+import { claimAt, heldFromOf } from './holds.ts'
 import { ignoredSettingsOf } from './ignored-settings.ts'
+import { periodFor, scopeKeyOf, scopeOf, unknownSequence } from './locate.ts'
+import { nextFree, nextNew } from './next-value.ts'
 import { endOfPeriodMs } from './period.ts'
+import { toSafeCount } from './record-gap.ts'
 import { lateStartOf } from './seeds.ts'
 import type { Counter, Sequence } from './sequence.ts'
-import { nextFree, nextNew, type Sequences, scopeOf, toSafeCount } from './sequences.ts'
+import type { Sequences } from './sequences.ts'
 import { holesOf, strandedOf } from './stranded.ts'
 
 /**
@@ -20,16 +24,16 @@ const REPORTED_AGE = 20
 
 export const sequenceGet: Read<'sequence.get'> = ({ sequences }, { name, scope }, namespace) => {
   const sequence = sequences.table.get(nameKey(namespace, name))
-  if (sequence === undefined) return sequences.unknown(namespace, name)
+  if (sequence === undefined) return unknownSequence(sequences, namespace, name)
   const { company, branch } = scope
-  const period = sequences.period(sequence.spec, scope.period)
-  const scopeKey = sequences.scopeKeyOf(sequence, scope, period)
+  const period = periodFor(sequences, sequence.spec, scope.period)
+  const scopeKey = scopeKeyOf(sequences, sequence, scope, period)
   const counter = sequence.counters.get(scopeKey)
   const gone = sequences.closures.checkGone(sequence.key, scopeKey, counter)
   if (gone !== undefined) return gone
   const closedBefore =
     sequence.spec.reset === 'never' ? undefined : sequences.closures.closedBefore(sequence.key)
-  const committed = sequences.claimAt({ sequenceKey: sequence.key, spec: sequence.spec, counter, scopeKey })
+  const committed = claimAt(sequences, { sequenceKey: sequence.key, spec: sequence.spec, counter, scopeKey })
   const { timeMs, limits } = sequences.core
   const reservations = [...(counter?.reserved.values() ?? [])].sort((a, b) => byCodeUnits(a.value, b.value))
   const reserved = reservations.slice(0, limits.entriesShownMax).map(({ value, owner, deadlineMs }) => {
@@ -61,7 +65,7 @@ export const sequenceList: Read<'sequence.list'> = ({ sequences }, request, name
   const setAside = setAsideOf(sequences, namespace)
   const filters = {
     gaps: (counter: Counter) => counter.gaps.length > 0 || isStranded(counter),
-    held: (counter: Counter) => sequences.heldFrom(counter.sequence.key, counter) !== 0,
+    held: (counter: Counter) => heldFromOf(sequences, counter.sequence.key, counter) !== 0,
     attention: (counter: Counter) =>
       isNearlyUsedUp(counter, wallMs) ||
       (counter.inDoubt > 0 && setAside.has(counter)) ||
@@ -162,9 +166,9 @@ const STRANDED = 'stranded '
 export const sequenceGaps: Read<'sequence.gaps'> = ({ sequences }, request, namespace, wallMs) => {
   const { name, scope, after, limit } = request
   const sequence = sequences.table.get(nameKey(namespace, name))
-  if (sequence === undefined) return sequences.unknown(namespace, name)
+  if (sequence === undefined) return unknownSequence(sequences, namespace, name)
   if (scope?.period) {
-    const scopeKey = sequences.scopeKeyOf(sequence, scope, scope.period)
+    const scopeKey = scopeKeyOf(sequences, sequence, scope, scope.period)
     const counter = sequence.counters.get(scopeKey)
     const gone = sequences.closures.checkGone(sequence.key, scopeKey, counter)
     if (gone !== undefined) return gone
@@ -210,7 +214,7 @@ function viewOf(
   const last = counter === undefined ? {} : { last: counter.last }
   const next = nextFree(counter) ?? nextNew(counter, spec) ?? ''
   const free = counter?.free.size ?? 0
-  const heldFrom = sequences.heldFrom(sequence.key, counter)
+  const heldFrom = heldFromOf(sequences, sequence.key, counter)
   const gaps = counter?.gaps.length ?? 0
   const inDoubt = counter?.inDoubt ?? 0
   const view = { name: nameOf(sequence.key), scope, spec, ...last, next, free, gaps, inDoubt }

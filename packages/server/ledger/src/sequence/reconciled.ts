@@ -4,9 +4,10 @@ import { GAP_RULES_LEVEL } from '../levels.ts'
 import { byCodeUnits, nameKey, withNext, withoutBlankEnds } from '../names.ts'
 import type { Read, SessionCommand } from '../operation.ts'
 import { type Found, invalid } from '../result.ts'
+import { scopeOf, unknownSequence } from './locate.ts'
 import { type ReconciledSpan, Reconciliation, type ReconciliationRow } from './reconciliation.ts'
 import type { Counter, Sequence } from './sequence.ts'
-import { type Sequences, scopeOf } from './sequences.ts'
+import type { Sequences } from './sequences.ts'
 
 // The operation `sequence.reconciled` reports that a client has compared a sequence's numbers with the ERP's documents.
 // The ledger keeps only a summary, which the command `tranca doctor` shows.
@@ -21,7 +22,7 @@ interface Looked extends Found {
 export const sequenceReconciled: SessionCommand<'sequence.reconciled', Looked> = {
   look({ sequences, core }, { namespace }, { name, results }) {
     const sequence = sequences.table.get(nameKey(namespace, name))
-    if (sequence === undefined) return sequences.unknown(namespace, name)
+    if (sequence === undefined) return unknownSequence(sequences, namespace, name)
     const bad = results.find(({ company, branch }) => (company + branch).includes('\0'))
     if (bad !== undefined)
       return invalid('results', `${bad.company}/${bad.branch}`, expect('scopeWithoutNul'))

@@ -15,10 +15,15 @@ import { confirmAll } from './confirm.ts'
 import { checkTestCopy } from './copy.ts'
 import { type DrawPlace, noteDraw, placeOfDraw } from './draw-place.ts'
 import { changeFailures } from './failing.ts'
+import { checkHeld } from './holds.ts'
+import { type CounterLookup, checkCounterRoom, locateOpenCounter, prefixAt, scopeOf } from './locate.ts'
 import { checkSeed, firstNew, overflow } from './new-numbers.ts'
+import { nextFree, nextFreeIn } from './next-value.ts'
 import { periodOf } from './period.ts'
+import { recordUnusable } from './record-gap.ts'
+import { addReservation, checkChain, checkDoubts } from './reservations.ts'
 import { Reservation } from './sequence.ts'
-import { type CounterLookup, nextFree, nextFreeIn, prefixAt, type Sequences, scopeOf } from './sequences.ts'
+import type { Sequences } from './sequences.ts'
 import { isWhole } from './spec.ts'
 
 // The operation `sequence.reserve` reserves a free (returned) number of a counter, normally the smallest, or else a new
@@ -43,23 +48,23 @@ export const sequenceReserve: SessionCommand<'sequence.reserve', Looked> = {
     if (ttlMs !== undefined && !isWhole(ttlMs, 0, WAIT_MS_MAX)) {
       return invalid('ttlMs', ttlMs, expect('range', { min: 0, max: WAIT_MS_MAX }))
     }
-    const named = sequences.locateOpen(session, request)
+    const named = locateOpenCounter(sequences, session, request)
     if (!named.ok) return named
     const { spec } = named
     if (spec.kind !== 'gapless') return refuse('wrongKind', { name, kind: spec.kind, wanted: 'gapless' })
     const place =
-      sequences.checkHeld(name, named) ??
+      checkHeld(sequences, name, named) ??
       state.emergencies.checkDraw(name, named, request.database) ??
       placeOfDraw(state, named, request)
     if (!place.ok) return place
     const { counter, seed: seedIfAbsent } = place
     const bad =
       checkSeed(place, seedIfAbsent) ??
-      sequences.checkRoom(place) ??
+      checkCounterRoom(sequences, place) ??
       state.core.namespaces.check(session.namespace, 'numbers') ??
       (request.database === undefined
         ? isDoubting(sequences, request)
-          ? sequences.checkDoubts(session, false)
+          ? checkDoubts(sequences, session, false)
           : undefined
         : (checkTestCopy(sequences, session, place.sequence, request.database) ??
           checkSecondDatabase(state, session, place, request.database) ??
@@ -67,7 +72,7 @@ export const sequenceReserve: SessionCommand<'sequence.reserve', Looked> = {
       (request.confirm !== undefined && place.sequence?.isChained
         ? refuse('needsHash', { name })
         : undefined) ??
-      sequences.checkChain(name, place)
+      checkChain(sequences, name, place)
     if (bad !== undefined) return bad
     const authorized = drawAuthorized(state, name, place, seedIfAbsent)
     if (authorized !== undefined) return authorized
@@ -98,8 +103,8 @@ export const sequenceReserve: SessionCommand<'sequence.reserve', Looked> = {
     const counter = reissued ? place.counter! : sequences.moveTo(place, value, session, ownerName)
     noteDraw(sequences, session, place, counter, value, request)
     if (reissued) sequences.noteFreeChanged(counter)
-    for (const gap of freeLost) sequences.recordUnusable(counter, gap, session, ownerName)
-    for (const gap of skipped) sequences.recordUnusable(counter, gap, session, ownerName)
+    for (const gap of freeLost) recordUnusable(sequences, counter, gap, session, ownerName)
+    for (const gap of skipped) recordUnusable(sequences, counter, gap, session, ownerName)
     if (!reissued && sequences.authorized.size > 0) sequences.authorized.get(counter.key)?.issued(core, value)
     const ttlMs = request.ttlMs ?? spec.reservationTtlMs
     const deadlineMs = ttlMs === 0 ? -1 : core.timeMs + ttlMs
@@ -110,7 +115,7 @@ export const sequenceReserve: SessionCommand<'sequence.reserve', Looked> = {
     const { database } = request
     if (database !== undefined) reservation.binding = { database, reservedMs: core.wallMs }
     else reservation.doubts = isDoubting(sequences, request)
-    sequences.addReservation(reservation)
+    addReservation(sequences, reservation)
     core.rows.mark(reservation)
     core.emitValue('sequence.issued', session.namespace, name, session.id, ownerName, value)
     const { order: id } = reservation
@@ -171,7 +176,7 @@ function checkBindable(
   { sequence }: CounterLookup,
 ): Refusal | undefined {
   if (sequence?.isChained === true) return invalid('name', name, expect('unchainedInDatabase'))
-  return sequences.checkDoubts(session, true)
+  return checkDoubts(sequences, session, true)
 }
 
 /**

@@ -9,6 +9,8 @@ import type { State } from '../state.ts'
 import { Doubt, isOfLostHolder } from './doubts.ts'
 import type { Failure } from './failures.ts'
 import { lostReason } from './jump.ts'
+import { recordGap } from './record-gap.ts'
+import { giveBackNumber } from './reservations.ts'
 import { findOpen, recordSettlement, type SettlementTarget } from './settle.ts'
 
 // The operation `sequence.rollback` gives back a reserved number that was not used. Normally, the number becomes free
@@ -58,7 +60,7 @@ export function endRolledBack(
     return { value, held: true }
   recordSettlement(sequences, open, 'rolledBack', session, owner, evidence)
   if (!(open instanceof Doubt)) {
-    sequences.giveBack(open, 'rolledBack', failure, cause)
+    giveBackNumber(sequences, open, 'rolledBack', failure, cause)
     return { value }
   }
   const { counter } = open
@@ -66,7 +68,7 @@ export function endRolledBack(
   if (open.isRestored) {
     const reason = lostReason(core.loss?.index ?? counter.heldFrom, evidence)
     const gap = { from: value, to: value, numbers: 1n, kind: 'lost' as const, reason, sinceMs: open.sinceMs }
-    sequences.recordGap(counter, gap, session, owner)
+    recordGap(sequences, counter, gap, session, owner)
   } else {
     sequences.addFree(counter, value)
     sequences.noteFreeChanged(counter)

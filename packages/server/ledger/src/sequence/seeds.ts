@@ -2,9 +2,10 @@ import { isNearEnd } from '@tranca/protocol/internal'
 import type { Scope } from '../contract.ts'
 import type { Session } from '../graph.ts'
 import { advance, countBetween, isValue, reaches, successor } from './digits.ts'
+import { type CounterLookup, placeOf, scopeKeyOf, scopeOf } from './locate.ts'
 import { periodOf } from './period.ts'
 import type { Counter } from './sequence.ts'
-import { type CounterLookup, placeOf, type Sequences, scopeOf } from './sequences.ts'
+import type { Sequences } from './sequences.ts'
 
 // A seed is a program's last used number, after which a new counter begins. A program may send its seed with every
 // request, and each period has a new counter. So a seed that is known from an earlier period of the same company and
@@ -129,7 +130,7 @@ function earlierCounters(sequences: Sequences, place: CounterLookup): Counter[] 
   return [...sequence.periods.keys()]
     .filter((period) => period < place.period)
     .sort()
-    .flatMap((period) => sequence.counters.get(sequences.scopeKeyOf(sequence, scope, period)) ?? [])
+    .flatMap((period) => sequence.counters.get(scopeKeyOf(sequences, sequence, scope, period)) ?? [])
 }
 
 function endsWith({ last, free, reserved, inDoubt, gaps, sequence }: Counter, value: string): boolean {

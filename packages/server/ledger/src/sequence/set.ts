@@ -5,9 +5,11 @@ import type { SessionCommand } from '../operation.ts'
 import { refuse } from '../result.ts'
 import { changedMeanwhile, seenIn } from '../seen.ts'
 import { recordCounter } from './changes.ts'
+import { claimAt, setHeldFrom } from './holds.ts'
 import { markSmallerNumbersInUse } from './in-use.ts'
 import { jump, lookAtJump } from './jump.ts'
-import type { CounterLookup, Sequences } from './sequences.ts'
+import type { CounterLookup } from './locate.ts'
+import type { Sequences } from './sequences.ts'
 
 // The operation `sequence.set`, with which an administrator states the last number in use. It works like
 // `sequence.ensureAtLeast`, but refuses a value below the counter's last number, because that would repeat numbers. A
@@ -30,7 +32,7 @@ export const sequenceSet: SessionCommand<'sequence.set', CounterLookup> = {
       const stored = largestSurveyed(sequences, place)
       if (value < stored) return refuse('backwards', { name, last: stored, value, stored })
     }
-    const committed = sequences.claimAt(place)
+    const committed = claimAt(sequences, place)
     if (committed !== undefined && value < committed)
       return refuse('backwards', { name, last: committed, value, committed })
     const last = place.counter?.last
@@ -52,7 +54,7 @@ export const sequenceSet: SessionCommand<'sequence.set', CounterLookup> = {
     if (!isPassed) markSmallerNumbersInUse(sequences, session, request, reached)
     const counter = reached ?? jump(sequences, session, request, place)
     // Release a counter that is on hold after a restore, because the administrator has stated the last number in use.
-    if (counter.heldFrom > 0) sequences.hold(counter, 0)
+    if (counter.heldFrom > 0) setHeldFrom(sequences, counter, 0)
     sequences.claims.answer(counter)
     emergencies.resolve(place.sequenceKey, request.scope)
     recordCounter(state, 'sequence.set', session, counter, { change, reason })

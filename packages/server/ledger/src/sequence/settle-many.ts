@@ -6,6 +6,7 @@ import { invalid, READY } from '../result.ts'
 import type { State } from '../state.ts'
 import { sequenceConfirm } from './confirm.ts'
 import { sequenceDepart } from './depart.ts'
+import { locateCounter } from './locate.ts'
 import { endRolledBack, sequenceRollback } from './rollback.ts'
 import { checkPeriod } from './settle.ts'
 
@@ -17,7 +18,7 @@ type Request = RequestOf<'sequence.settle'>
 export const sequenceSettle: SessionCommand<'sequence.settle'> = {
   look({ sequences }, session, request) {
     if (!isOwner(request.owner)) return invalid('owner', request.owner, OWNER_EXPECTED)
-    const place = sequences.locate(session, request)
+    const place = locateCounter(sequences, session, request)
     return place.ok ? (checkPeriod(place, request) ?? READY) : place
   },
 

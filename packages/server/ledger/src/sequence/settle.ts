@@ -4,8 +4,10 @@ import type { Session } from '../graph.ts'
 import { isOwner, OWNER_EXPECTED } from '../names.ts'
 import { type Found, invalid, type Refusal, refuse } from '../result.ts'
 import { Doubt } from './doubts.ts'
+import type { CounterLookup } from './locate.ts'
+import { locateCounter } from './locate.ts'
 import type { Counter, Reservation } from './sequence.ts'
-import type { CounterLookup, Sequences } from './sequences.ts'
+import type { Sequences } from './sequences.ts'
 import type { Settlement } from './settlements.ts'
 
 // The code that the operations `sequence.confirm`, `sequence.rollback` and `sequence.depart` share to find and settle a
@@ -35,7 +37,7 @@ export function findOpen(
   end?: Settlement['end'],
 ): SettlementTarget | Refusal {
   if (!isOwner(request.owner)) return invalid('owner', request.owner, OWNER_EXPECTED)
-  const place = sequences.locate(session, request)
+  const place = locateCounter(sequences, session, request)
   if (!place.ok) return place
   const { value, name, id } = request
   const { kind } = place.spec

@@ -5,9 +5,10 @@ import { NUMBER_GUARDS_LEVEL } from '../levels.ts'
 import { nameKey, nameOf, namespaceOf } from '../names.ts'
 import { invalid, type Refusal, refuse } from '../result.ts'
 import { countBetween, isValue } from './digits.ts'
+import { type CounterLookup, scopeOf } from './locate.ts'
 import { isOfEarlierPeriod } from './seeds.ts'
 import type { Counter, Sequence } from './sequence.ts'
-import { type CounterLookup, type Sequences, scopeOf } from './sequences.ts'
+import type { Sequences } from './sequences.ts'
 import { caseVariants, spellingsOf } from './spellings.ts'
 
 // A slip in a draw, such as a branch that is undefined, would begin a second counter at 1, and issue every number again.

@@ -2,9 +2,11 @@ import type { ResultOf } from '@tranca/protocol'
 import { withLocalRanges } from './authorized.ts'
 import { countBetween } from './digits.ts'
 import { leftOutMs } from './gap-dates.ts'
+import { scopeOf } from './locate.ts'
 import { endOfPeriodMs } from './period.ts'
+import { toSafeCount } from './record-gap.ts'
 import type { Counter } from './sequence.ts'
-import { type Sequences, scopeOf, toSafeCount } from './sequences.ts'
+import type { Sequences } from './sequences.ts'
 
 export type Stranded = NonNullable<ResultOf<'sequence.gaps'>['stranded']>[number]
 

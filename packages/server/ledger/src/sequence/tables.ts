@@ -27,6 +27,7 @@ import { failingField } from './failing-row.ts'
 import { Failures, failuresField } from './failures.ts'
 import { ignoredField, monthEndsField, seedsField } from './period-rows.ts'
 import { Reconciliation, type ReconciliationRow } from './reconciliation.ts'
+import { addReservation } from './reservations.ts'
 import { Counter, Gap, Reservation, Sequence } from './sequence.ts'
 import type { Sequences } from './sequences.ts'
 import type { BlockRow } from './settlements.ts'
@@ -297,7 +298,7 @@ export const reservationTable: Table<'r', ReservationRow> = {
       reservation.failures = value.failures
       reservation.isInUse = value.isInUse ?? false
       reservation.doubts = value.doubts === true
-      link(order, () => sequences.addReservation(reservation))
+      link(order, () => addReservation(sequences, reservation))
     }
   },
 }

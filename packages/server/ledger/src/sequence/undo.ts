@@ -4,6 +4,7 @@ import { type Found, invalid, refuse } from '../result.ts'
 import { checkReason } from '../session/end.ts'
 import { successor } from './digits.ts'
 import { isOpenFiling } from './filing.ts'
+import { locateOpenCounter } from './locate.ts'
 import type { Counter, Gap } from './sequence.ts'
 import { checkPeriod } from './settle.ts'
 
@@ -19,7 +20,7 @@ export const sequenceUndo: SessionCommand<'sequence.undo', Looked> = {
   look({ sequences }, session, request) {
     const { owner, name, reason } = request
     if (!isOwner(owner)) return invalid('owner', owner, OWNER_EXPECTED)
-    const place = sequences.locateOpen(session, request)
+    const place = locateOpenCounter(sequences, session, request)
     if (!place.ok) return place
     const bad = checkReason(reason) ?? checkPeriod(place, request)
     if (bad !== undefined) return bad

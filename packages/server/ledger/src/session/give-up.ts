@@ -6,6 +6,7 @@ import type { EndReason } from '../license/grants.ts'
 import type { LockHold } from '../lock/lock.ts'
 import { type Refusal, refuse } from '../result.ts'
 import type { PermitHold } from '../semaphore/semaphore.ts'
+import { giveBackNumber } from '../sequence/reservations.ts'
 import type { Reservation } from '../sequence/sequence.ts'
 import type { State } from '../state.ts'
 import { endLease } from './leases.ts'
@@ -166,7 +167,8 @@ const giveBack: { readonly [K in Holding['kind']]: GiveBack<Kinds[K]> } = {
   permits: ({ semaphores }, hold) => semaphores.drop(hold),
   code: ({ codes }, hold) => codes.drop(hold),
   grant: ({ licenses }, grant, _delayMs, reason) => void licenses.grants.end(grant, reason),
-  reservation: ({ sequences }, reservation, _delayMs, reason) => sequences.giveBack(reservation, reason),
+  reservation: ({ sequences }, reservation, _delayMs, reason) =>
+    giveBackNumber(sequences, reservation, reason),
 }
 
 export function releaseHolding(state: State, holding: Holding, delayMs: number, reason: EndReason): void {

@@ -3,6 +3,7 @@ import { heavyStepMax, type Step } from '../job/step.ts'
 import { NUMBER_GUARDS_LEVEL } from '../levels.ts'
 import type { SessionCommand } from '../operation.ts'
 import { READY, refuse } from '../result.ts'
+import { giveBackNumber } from '../sequence/reservations.ts'
 import { Reservation } from '../sequence/sequence.ts'
 import type { State } from '../state.ts'
 import { releaseHolding } from './give-up.ts'
@@ -55,7 +56,7 @@ export function releaseOwner(state: State, session: Session, name: string, cause
 
 function release(state: State, holding: Holding, isGone: boolean): void {
   if (isGone && holding instanceof Reservation && holding.doubts)
-    state.sequences.giveBack(holding, 'ownerGone')
+    giveBackNumber(state.sequences, holding, 'ownerGone')
   else releaseHolding(state, holding, 0, 'ownerReleased')
 }
 

@@ -4,6 +4,7 @@ import { licenseCheckout } from '../license/checkout.ts'
 import { checkoutOfSeat } from '../license/timed-grants.ts'
 import { nameKey } from '../names.ts'
 import type { Found, Refusal } from '../result.ts'
+import { heldFromOf } from '../sequence/holds.ts'
 import { sequenceNext } from '../sequence/next.ts'
 import { sequenceReserve } from '../sequence/reserve.ts'
 import type { State } from '../state.ts'
@@ -90,7 +91,7 @@ export class RefusedRequests {
     // An unknown sequence is reported only if a restore may have lost it. In any other case, the client has simply used
     // a wrong name.
     const mayBeLost =
-      before !== undefined || sequences.heldFrom(nameKey(session.namespace, ''), undefined) > 0
+      before !== undefined || heldFromOf(sequences, nameKey(session.namespace, ''), undefined) > 0
     if (refusal.cause === 'unknownSequence' && !mayBeLost) return false
     const { clients = new Set<string>(), firstMs = core.wallMs } = before ?? {}
     if (clients.size < NAMED_MAX && session.client !== '') clients.add(session.client)

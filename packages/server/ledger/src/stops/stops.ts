@@ -3,9 +3,10 @@ import type { Namespace } from '../capacity/namespace.ts'
 import type { LicenseTried } from '../contract.ts'
 import { hasLeaseEnded } from '../license/site-leases.ts'
 import { nameOf, namespaceOf } from '../names.ts'
+import { locateCounter, scopeOf } from '../sequence/locate.ts'
+import { nextFree } from '../sequence/next-value.ts'
 import { endOfPeriodMs } from '../sequence/period.ts'
 import type { Counter } from '../sequence/sequence.ts'
-import { nextFree, scopeOf } from '../sequence/sequences.ts'
 import { sessionCountsOf } from '../session/counts.ts'
 import type { State } from '../state.ts'
 import { isStuck } from './failing-counters.ts'
@@ -196,7 +197,7 @@ function refusalStops(state: State, refused: RefusedRequest, wallMs: number): St
     return [{ ...stop, service: 'licenses', products }]
   }
   if (cause === 'unsettled') return [{ ...stop, service: 'numbers' }]
-  const place = sequences.locate(session, request)
+  const place = locateCounter(sequences, session, request)
   const counter = place.ok ? place.counter : undefined
   const { company, branch, period = '' } = place.ok ? scopeOf(place) : request.scope
   const counters = [{ namespace: session.namespace, name: request.name, company, branch, period }]

@@ -1,4 +1,5 @@
-import type { ResourceHold, Waiter } from '../graph.ts'
+import type { ResourceHold } from '../graph.ts'
+import type { Waiter } from './waiter.ts'
 
 /**
  * One owner in a deadlock cycle, with the name of the resource (for licenses, also the product) for which it waits on

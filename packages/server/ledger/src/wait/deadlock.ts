@@ -1,4 +1,4 @@
-import { type Claim, type Owner, ResourceHold, type Waiter, waitersOf } from '../graph.ts'
+import { type Owner, ResourceHold, waitersOf } from '../graph.ts'
 import { nameOf } from '../names.ts'
 import type { Calls } from './calls.ts'
 import { type Cycle, type CycleMember, cycleOf } from './cycle.ts'
@@ -6,6 +6,7 @@ import { mayWaitForItself } from './dependents.ts'
 import { type KeepRule, knownKeeps } from './keeps.ts'
 import { KnotSearch } from './knot.ts'
 import type { AheadRule } from './shortcuts.ts'
+import type { Claim, Waiter } from './waiter.ts'
 
 const SHORT_SEARCH_STEPS = 16
 

@@ -1,4 +1,4 @@
-import { callKinds, type Waiter } from '../graph.ts'
+import { callKinds } from '../graph.ts'
 import { JobWaiter } from '../job/waits.ts'
 import { CheckoutWaiter } from '../license/checkout.ts'
 import { LockWaiter } from '../lock/acquire.ts'
@@ -8,6 +8,7 @@ import type { State } from '../state.ts'
 import { byKey, type Table } from '../table.ts'
 import { oneClaim } from './claims.ts'
 import { CycleCheck } from './hinted-cycles.ts'
+import type { Waiter } from './waiter.ts'
 
 const shape = rowOf({
   session: count,

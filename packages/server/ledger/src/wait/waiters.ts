@@ -1,6 +1,6 @@
 import { strict as assert } from 'node:assert'
 import type { Core } from '../core.ts'
-import type { Owner, Resource, Session, Waiter, WaitQueue } from '../graph.ts'
+import type { Owner, Resource, Session } from '../graph.ts'
 import type { Hardlocks } from '../hardlock/hardlocks.ts'
 import { type Refusal, type Result, refuse } from '../result.ts'
 import { StoredAnswer } from '../session/answer.ts'
@@ -12,6 +12,7 @@ import { HintedCycles } from './hinted-cycles.ts'
 import { Guesses } from './older-libraries/guesses.ts'
 import { Passers } from './passers.ts'
 import { Resolver } from './resolver.ts'
+import type { Waiter, WaitQueue } from './waiter.ts'
 
 /**
  * Returns true for the refusal `namespaceBusy`. If the request has an idempotency key, that refusal must not be stored,

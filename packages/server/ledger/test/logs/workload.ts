@@ -300,7 +300,8 @@ class Workload {
 
   #setBack(): void {
     const random = this.#random
-    const { wallMs, position } = this.#log.replay.ledger
+    const { wallMs, recovery } = this.#log.replay.ledger
+    const { position } = recovery
     const members = [{ id: 1, start: random.below(3) }]
     const aheadMs = wallMs + random.pick([-5_000, 0, 1_000])
     const epoch = random.pick([0, position?.epoch ?? 0])

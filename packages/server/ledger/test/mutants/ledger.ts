@@ -96,7 +96,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'committed-number-returns',
     bug: 'the number of a lost holder returns, though its database may have it',
-    file: `${src}/sequence/sequences.ts`,
+    file: `${src}/sequence/reservations.ts`,
     find: 'if (isLost && binding !== undefined) {',
     replace: 'if (false) {',
     catchers: ['table:ledger/database'],
@@ -104,7 +104,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'unusable-number-stalls',
     bug: 'a number that no holder can use comes back first for ever',
-    file: `${src}/sequence/sequences.ts`,
+    file: `${src}/sequence/reservations.ts`,
     find: 'reservation.failures + 1',
     replace: 'reservation.failures',
     catchers: ['table:ledger/database'],
@@ -494,7 +494,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'only-next-ahead',
     bug: 'who waits is taken to wait for the one just ahead alone, also if that one does not wait for its turn',
-    file: `${src}/graph.ts`,
+    file: `${src}/wait/waiter.ts`,
     find: '      if (claim.queues()) return\n    }',
     replace: '      return\n    }',
     catchers: ['table:ledger/locks'],

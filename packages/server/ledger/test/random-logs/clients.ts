@@ -46,7 +46,10 @@ export class Clients {
 
   /** The sessions that the ledger still has. */
   get sessions(): Session[] {
-    return Array.from(this.#member.ledger.liveSessions(), ({ session }) => this.#sessions.get(session)!)
+    return Array.from(
+      this.#member.ledger.sessions.liveSessions(),
+      ({ session }) => this.#sessions.get(session)!,
+    )
   }
 
   pass(ms: number): void {

@@ -121,7 +121,7 @@ function read(
   const answer = answerOf(ledger)
   if (twin !== undefined) mustBeEqual(`${message.name} ${answer}`, `${message.name} ${answerOf(twin)}`)
   ledger.stops(wallMs)
-  ledger.unfiledGaps(wallMs)
-  ledger.troubledDatabases(wallMs)
+  ledger.numbers.unfiledGaps(wallMs)
+  ledger.numbers.troubledDatabases(wallMs)
   ledger.capacity()
 }

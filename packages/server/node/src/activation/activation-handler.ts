@@ -141,7 +141,7 @@ export class ActivationHandler {
     return this.#runSerially(async () => {
       const { configured, ledger } = this.#options
       const vendor = vendorInForce(configured.vendor, ledger())
-      const { binding, begun, asked } = ledger().identity ?? {}
+      const { binding, begun, asked } = ledger().licenses.identity ?? {}
       const installationId = begun?.installationId ?? binding?.installationId
       if (vendor === undefined) return refuse('noVendorKey')
       if (installationId === undefined) return refuse('notActivated')
@@ -222,7 +222,7 @@ export class ActivationHandler {
       wallMs: wallMs(),
     })
     if (!begun.ok) return begun
-    const identity = ledger().identity
+    const identity = ledger().licenses.identity
     if (identity?.begun === undefined) return refuse('uncertain')
     const { serial, installationId: before } = this.#validity()
     const isHardlock = serial > 0 && !isInstallationId(before)
@@ -311,7 +311,7 @@ export class ActivationHandler {
       wallMs: wallMs(),
     })
     if (!asked.ok) return asked
-    const { identity } = ledger()
+    const { identity } = ledger().licenses
     if (identity?.binding === undefined || identity.asked === undefined) return refuse('uncertain')
     const hasUsage = isUsageAsked || sendsUsage(this.#options.sendsUsage, this.#validity())
     const report = hasUsage ? usage() : undefined
@@ -341,7 +341,7 @@ export class ActivationHandler {
       | { readonly kind: 'confirm'; readonly serial: number },
   ): ActivationRequest | undefined {
     const { ledger, wallMs } = this.#options
-    const { identity } = ledger()
+    const { identity } = ledger().licenses
     if (identity?.binding === undefined || !hasActiveInstallationId(ledger())) return undefined
     const { clusterUuid, binding } = identity
     const { installationId, lastNonce } = binding
@@ -367,8 +367,8 @@ export class ActivationHandler {
     options: Pick<AskOptions, 'asksMoreUnits'> = {},
   ): Promise<ServiceAnswer | undefined> {
     const { ledger, line } = this.#options
-    const vendor = { ...choice.vendor, successions: ledger().successions }
-    const { privateKeyPem } = keyPairOf(ledger().identity!)
+    const vendor = { ...choice.vendor, successions: ledger().licenses.successions }
+    const { privateKeyPem } = keyPairOf(ledger().licenses.identity!)
     return askService(request, { line, urls: choice.urls, vendor, privateKeyPem, ...options })
   }
 
@@ -476,7 +476,8 @@ export class ActivationHandler {
  * Returns true if the cluster has an installation id that it may use at the vendor's service. Returns false if the
  * cluster was never activated, has released the id, or is a test copy of another cluster.
  */
-export function hasActiveInstallationId({ identity }: Pick<Ledger, 'identity'>): boolean {
+export function hasActiveInstallationId(ledger: Pick<Ledger, 'licenses'>): boolean {
+  const { identity } = ledger.licenses
   return identity?.binding !== undefined && identity.binding.end === undefined
 }
 

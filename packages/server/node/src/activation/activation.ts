@@ -159,7 +159,7 @@ export class Activation implements Part {
     // Do not ask if reports of usage are turned off, because the question would tell the vendor that users are refused.
     if (config.license?.validation?.sendUsage === false) return false
     if (this.#validity().failure !== undefined) return false
-    return ledger().shortNamespaces(environment.clock.wallMs()).size > 0
+    return ledger().licenses.shortNamespaces(environment.clock.wallMs()).size > 0
   }
 
   async #askForUnits(): Promise<void> {
@@ -218,7 +218,7 @@ export class Activation implements Part {
     const { calendarMs, onlineMs = 0, endMs } = this.#validity()
     // The returned `midnightMs` can be any midnight in the license key's time zone. The key's expiry time (`endMs`) is
     // used for it, because a key expires at midnight.
-    const { clusterUuid = '0' } = this.#context.ledger().identity ?? {}
+    const { clusterUuid = '0' } = this.#context.ledger().licenses.identity ?? {}
     return { calendarMs, refreshedMs: onlineMs, midnightMs: endMs, clusterUuid, hour: this.#hour }
   }
 

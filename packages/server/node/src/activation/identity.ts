@@ -20,7 +20,7 @@ export interface Sender {
   readonly version: string
 }
 
-type Identity = NonNullable<Ledger['identity']>
+type Identity = NonNullable<Ledger['licenses']['identity']>
 
 /** Builds a version 4 UUID from 16 random bytes. */
 export function uuidOf(random: Uint8Array): string {

@@ -33,7 +33,8 @@ export interface VendorChoice {
  * Returns the URLs of the vendor's service: those in the configuration or, if it has none, the URL that the ledger
  * stored at the activation.
  */
-export function urlsInForce({ urls }: Configured, { identity }: Pick<Ledger, 'identity'>): readonly string[] {
+export function urlsInForce({ urls }: Configured, ledger: Pick<Ledger, 'licenses'>): readonly string[] {
+  const { identity } = ledger.licenses
   return urls.length > 0 || identity?.service === undefined ? urls : [identity.service.url]
 }
 
@@ -73,14 +74,17 @@ export async function offeredVendor(
     return refuse('invalid', { field: 'service.publicKeys', value: '...', ...expecting(expected) })
   }
   const known = vendorInForce(configured.vendor, ledger)
-  if (known === undefined && ledger.licenseKey().body !== '') return refuse('noVendorKey')
+  if (known === undefined && ledger.licenses.licenseKey().body !== '') return refuse('noVendorKey')
   const vendor = known ?? named
   const trusted = currentKeyIds(vendor)
   const isNamed = (keyIds: readonly string[]) =>
     keyIdsOf(named.publicKeyPem).some((keyId) => keyIds.includes(keyId))
   const isSuccessor = async () => {
     const chain = await successionsAt(configured.urls.length > 0 ? configured.urls : [url])
-    const successions = [...ledger.successions, ...newSuccessions(ledger.successions, chain)]
+    const successions = [
+      ...ledger.licenses.successions,
+      ...newSuccessions(ledger.licenses.successions, chain),
+    ]
     return isNamed(currentKeyIds({ ...vendor, successions }))
   }
   // Refuse untrusted vendor keys before the activation request is sent. The service would use up the one-time
@@ -93,7 +97,7 @@ export async function offeredVendor(
     })
   }
   if (configured.urls.length > 0) return { ok: true, vendor, urls: configured.urls }
-  const kept = known === undefined ? publicKeys : (ledger.identity?.service?.publicKeys ?? [])
+  const kept = known === undefined ? publicKeys : (ledger.licenses.identity?.service?.publicKeys ?? [])
   return { ok: true, vendor, urls: [url], toKeep: { url, publicKeys: kept } }
 }
 

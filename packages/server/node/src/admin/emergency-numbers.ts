@@ -5,7 +5,7 @@ import type { Part } from '../parts/part.ts'
 import type { Restriction } from '../security/rights.ts'
 import { say } from '../texts/reports.ts'
 
-type EmergencyAlarm = ReturnType<Ledger['emergencyAlarms']>[number]
+type EmergencyAlarm = ReturnType<Ledger['numbers']['emergencyAlarms']>[number]
 
 /**
  * The duration of the warning that a client has issued numbers in emergency mode (without the cluster) for a counter
@@ -32,7 +32,7 @@ export class EmergencyNumbers implements Part {
   }
 
   warnings(restriction?: Restriction): Sentence[] {
-    const alarms = this.#context.ledger().emergencyAlarms()
+    const alarms = this.#context.ledger().numbers.emergencyAlarms()
     if (alarms.length === 0) return []
     const { unsettled, issuedTwice } = this.#context.ledger().counts()
     const own = alarms.filter(

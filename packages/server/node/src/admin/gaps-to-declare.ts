@@ -14,7 +14,9 @@ export class GapsToDeclare implements Part {
 
   constructor(context: NodeContext) {
     const { environment, ledger, metrics } = context
-    this.#unfiled = cachedWhenSlow(environment.clock, () => ledger().unfiledGaps(environment.clock.wallMs()))
+    this.#unfiled = cachedWhenSlow(environment.clock, () =>
+      ledger().numbers.unfiledGaps(environment.clock.wallMs()),
+    )
     metrics.gauge('tranca_gaps_to_declare', 'Gap records that must be declared and are not yet', () => {
       return this.#unfiled().count
     })

@@ -57,7 +57,7 @@ export class LostSessions implements Part {
 
   /** Records the current connection of a session. Sessions of test and development installations are ignored. */
   connected(session: number, line: Line): void {
-    if (!this.#context.ledger().isProductionSession(session)) return
+    if (!this.#context.ledger().sessions.isProductionSession(session)) return
     this.#connections.set(session, line)
     this.#awaited.clear()
     this.#heardFrom(hostOf(line))
@@ -72,8 +72,8 @@ export class LostSessions implements Part {
     this.#connections.clear()
     this.#awaited.clear()
     const ledger = this.#context.ledger()
-    for (const { session, detached } of ledger.liveSessions())
-      if (!detached && ledger.isProductionSession(session)) this.#awaited.add(session)
+    for (const { session, detached } of ledger.sessions.liveSessions())
+      if (!detached && ledger.sessions.isProductionSession(session)) this.#awaited.add(session)
   }
 
   tick(): void {
@@ -81,7 +81,7 @@ export class LostSessions implements Part {
     this.#hasExpired = false
     const { environment, ledger, replica } = this.#context
     const isRecent = environment.clock.nowMs() - this.#lastExpiryMs <= SAME_FAULT_MS
-    if (isRecent && this.#hasSilent && !ledger().hasProductionSessions)
+    if (isRecent && this.#hasSilent && !ledger().sessions.hasProductionSessions)
       replica()?.proposeDuty({ op: 'cluster.cutOff' })
   }
 
@@ -113,7 +113,7 @@ export class LostSessions implements Part {
   }
 
   examine(): object {
-    return { ...this.#report(), hasProductionSessions: this.#context.ledger().hasProductionSessions }
+    return { ...this.#report(), hasProductionSessions: this.#context.ledger().sessions.hasProductionSessions }
   }
 
   get #hasSilent(): boolean {
@@ -123,7 +123,7 @@ export class LostSessions implements Part {
   #report(): object {
     const { environment, ledger } = this.#context
     const ageMs = Math.round(environment.clock.nowMs() - this.#lastExpiryMs)
-    if (ageMs > REPORT_DURATION_MS && ledger().hasProductionSessions) this.#losses.clear()
+    if (ageMs > REPORT_DURATION_MS && ledger().sessions.hasProductionSessions) this.#losses.clear()
     if (this.#losses.size === 0) return {}
     // Hosts that have a live session are left out of the report of expired sessions, because a restarted machine opens
     // new sessions before its old ones expire.

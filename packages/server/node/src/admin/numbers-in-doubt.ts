@@ -20,7 +20,7 @@ export class NumbersInDoubt implements Part {
     const { environment, ledger, metrics } = context
     const { clock } = environment
     this.#neverReconciled = cachedWhenSlow(clock, () => neverReconciledOf(ledger()))
-    this.#troubledDatabases = cachedWhenSlow(clock, () => ledger().troubledDatabases(clock.wallMs()))
+    this.#troubledDatabases = cachedWhenSlow(clock, () => ledger().numbers.troubledDatabases(clock.wallMs()))
     metrics.gauge('tranca_numbers_in_doubt', 'Numbers whose documents were sent', () => {
       return ledger().counts().inDoubt
     })
@@ -38,7 +38,7 @@ export class NumbersInDoubt implements Part {
     if (!replica()?.isServing) return {}
     const neverReconciled = this.#neverReconciled()
     const databases = this.#troubledDatabases()
-    const closed = ledger().closedNamespaces()
+    const closed = ledger().recovery.closedNamespaces()
     return {
       ...(closed.length > 0 && { newCountersHeld: { count: closed.length, namespace: closed[0] } }),
       ...(neverReconciled && { neverReconciled }),
@@ -47,12 +47,12 @@ export class NumbersInDoubt implements Part {
   }
 
   #lostWarning(): Sentence[] {
-    const count = this.#context.ledger().numbersOfLostTransactions
+    const count = this.#context.ledger().numbers.numbersOfLostTransactions
     return count === 0 ? [] : [say('transactionLost', { count })]
   }
 
   #setAsideWarning(): Sentence[] {
-    const count = this.#context.ledger().numbersSetAside
+    const count = this.#context.ledger().numbers.numbersSetAside
     return count === 0 ? [] : [say('failedNumbers', { count })]
   }
 
@@ -66,14 +66,14 @@ export class NumbersInDoubt implements Part {
 
   #oldestAgeMs(): number {
     const { environment, ledger } = this.#context
-    const sinceMs = ledger().oldestDoubtMs
+    const sinceMs = ledger().numbers.oldestDoubtMs
     return sinceMs === undefined ? 0 : Math.max(0, environment.clock.wallMs() - sinceMs)
   }
 }
 
 function neverReconciledOf(ledger: Ledger) {
   let found: { count: number; readonly namespace: string; readonly sequence: string } | undefined
-  for (const { namespace, name } of ledger.neverReconciled()) {
+  for (const { namespace, name } of ledger.numbers.neverReconciled()) {
     found ??= { count: 0, namespace, sequence: name }
     found.count += 1
   }

@@ -67,7 +67,7 @@ export class ServiceReport implements Part {
     const refused = this.#refusedUsers()
     return {
       service: {
-        hasKey: this.#context.ledger().hasKey,
+        hasKey: this.#context.ledger().licenses.hasKey,
         stops,
         ...(refused && { refusedUsers: refused.figures }),
         ...(lateLeases > 0 && { lateLeases }),

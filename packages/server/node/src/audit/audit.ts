@@ -69,7 +69,7 @@ export interface AuditReport {
   readonly oldestAttestedMs?: number | undefined
 }
 
-export type Attested = ReturnType<Ledger['attested']>
+export type Attested = ReturnType<Ledger['numbers']['attested']>
 
 /**
  * Audits the data directory of a stopped member, without changing it. The audit loads the last checkpoint into a new
@@ -130,11 +130,11 @@ class Replay {
   }
 
   attested(digest: string): Attested {
-    return this.#ledger?.attested(digest)
+    return this.#ledger?.numbers.attested(digest)
   }
 
   get oldestAttestedMs(): number | undefined {
-    return this.#ledger?.oldestAttestedMs
+    return this.#ledger?.numbers.oldestAttestedMs
   }
 
   run(entries: readonly Entry[]): Violation | undefined {

@@ -102,7 +102,7 @@ export class ClientHub implements ConnectionHost {
       rarely: this.#rarely,
       connections: this.#connections,
       bySession: new Map(),
-      namespaceOf: (session) => this.ownerships()?.namespaceOf(session),
+      namespaceOf: (session) => this.ownerships()?.sessions.namespaceOf(session),
       defect: (error, where) => this.defect(error, where),
     }
     this.#news = new LeaderNews(hub)

@@ -291,7 +291,7 @@ export class Connection extends FramedConnection {
   visible<T extends object>(value: T, name?: OperationName): T {
     const { restriction } = this
     if (restriction === undefined) return value
-    const namespaceOf = (session: number) => this.#host.ownerships()?.namespaceOf(session)
+    const namespaceOf = (session: number) => this.#host.ownerships()?.sessions.namespaceOf(session)
     return visible(value, name && operations[name].result.fields, (ownership) =>
       restriction.maySee(ownership, namespaceOf),
     )

@@ -69,7 +69,7 @@ export class CredentialChecks {
     const replica = this.#hub.replica()
     if (
       principal?.credential === undefined ||
-      replica?.ledger.serialOf(session) === principal.credential.serial
+      replica?.ledger.sessions.serialOf(session) === principal.credential.serial
     )
       return
     const seen = seenOf(principal, this.#hub.access)

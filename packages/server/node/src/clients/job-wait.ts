@@ -27,7 +27,7 @@ export function whenClosed(hub: HubState, connection: Connection, session: numbe
   const untilMs = hub.clock.nowMs() + WAIT_MS
   const look = (): void => {
     if (connection.isClosed) return
-    if (hub.replica()?.ledger.isClosing(session) && hub.clock.nowMs() < untilMs)
+    if (hub.replica()?.ledger.sessions.isClosing(session) && hub.clock.nowMs() < untilMs)
       hub.clock.after(limits.jobLookMs, look)
     else answer()
   }

@@ -6,7 +6,7 @@ import type { Connection } from './connection.ts'
 import { withConfiguration } from './credential-list.ts'
 
 interface Sources {
-  readonly ledger: Pick<Ledger, 'opensSession' | 'query'>
+  readonly ledger: Pick<Ledger, 'query' | 'sessions'>
   readonly access: Access
   readonly wallMs: number
 }
@@ -20,7 +20,7 @@ export function readFor(
   const principal = connection.principal!
   if (
     request.op === 'request.get' &&
-    ledger.opensSession(request.session, boundKey(request.key, principal)) === false
+    ledger.sessions.opensSession(request.session, boundKey(request.key, principal)) === false
   )
     return { ok: false, cause: 'badKey', detail: {} }
   const result: Result = ledger.query(request, connection, wallMs, connection.restriction?.mayUse)

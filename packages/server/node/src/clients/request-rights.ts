@@ -21,7 +21,7 @@ export function forbiddenFor(
   if (restriction === undefined) return undefined
   const ledger = host.ownerships()
   if (session === undefined) return forbiddenIn(operation, restriction, connection, ledger)
-  const namespace = ledger?.namespaceOf(session)
+  const namespace = ledger?.sessions.namespaceOf(session)
   // If the target session does not exist, there is no namespace to check the client's rights against. Allowing the
   // request here is safe, because it is refused later for the unknown session, before it reaches the Raft log.
   return namespace === undefined

@@ -71,7 +71,7 @@ export class SessionCommands {
     const opens = operation.op === 'session.open' || operation.op === 'session.begin'
     if (opens && !connection.isInstallationSure) {
       const { installation: value } = operation
-      if (value !== 'production' && replica.ledger.trustsClientsInstallation) {
+      if (value !== 'production' && replica.ledger.licenses.trustsClientsInstallation) {
         return connection.refuse(proposal.id, 'invalid', {
           field: 'installation',
           value,
@@ -81,7 +81,7 @@ export class SessionCommands {
     }
     if (opens) {
       const field = quotaKindOf(operation)
-      if (!this.#quota.begin(connection, field, replica.ledger.hasSessionKey(operation.key)))
+      if (!this.#quota.begin(connection, field, replica.ledger.sessions.hasSessionKey(operation.key)))
         return connection.refuse(proposal.id, 'busy', { field, max: quotaMaxOf(field) })
     }
     const fault = operation.op === 'history.export' ? faultOfTarget(operation) : undefined
@@ -117,7 +117,7 @@ export class SessionCommands {
     // Refuse the call until this node serves as leader. A newly elected leader may not yet have applied all sessions.
     if (!replica?.isServing) return this.#hub.reception.notLeader(connection, proposal.id)
     const { session } = proposal
-    const isOpened = replica.ledger.opensSession(session, key)
+    const isOpened = replica.ledger.sessions.opensSession(session, key)
     if (isOpened === undefined) return connection.refuse(proposal.id, 'sessionUnknown', { session })
     if (!isOpened) return connection.refuse(proposal.id, 'badKey')
     // Record the session's activity before the command is proposed, so that the leader does not expire the session
@@ -133,7 +133,7 @@ export class SessionCommands {
         const { op } = operation as CommandRequest
         if (result === undefined) {
           if (call === undefined) return connection.waits(id, op)
-          const waitingId = this.#hub.replica()!.ledger.waitingIdOf(session, call.request)!
+          const waitingId = this.#hub.replica()!.ledger.sessions.waitingIdOf(session, call.request)!
           return this.#callWaits.add(session, waitingId, connection, { id, operation: op })
         }
         if (call && this.#hub.replica()!.ledger.isRepeated)
@@ -233,7 +233,7 @@ export class SessionCommands {
    * is not used, because the request may be a retry, and a later request may have changed the lifetime.
    */
   #keepAlive(session: number): void {
-    const live = this.#hub.replica()!.ledger.liveSession(session)
+    const live = this.#hub.replica()!.ledger.sessions.liveSession(session)
     if (live !== undefined) this.#hub.services.sessionOpened(live)
   }
 

@@ -63,7 +63,7 @@ export class LicenseDuties implements Part {
     const vendor = this.#vendor
     const medianMs = () => this.#medianMs(replica.confState.voters)
     this.#calendar = new LicenseCalendar({ replica, clock, medianMs })
-    const hardlockFile = () => ledger().licenseKey().hardlockFile
+    const hardlockFile = () => ledger().licenses.licenseKey().hardlockFile
     this.#integrity = new LicenseIntegrity({ replica, ledger, vendor, clock, logger, hardlockFile })
     const validation = config.license?.validation
     if (vendor === undefined || validation === undefined) return
@@ -78,7 +78,7 @@ export class LicenseDuties implements Part {
         return answer.value as ResultOf<'license.validity'>
       },
       usage: (since) => usageReport(ledger(), since),
-      keySignature: () => ledger().licenseKey().signature,
+      keySignature: () => ledger().licenses.licenseKey().signature,
       isCalendarReported: () => this.isCalendarReported,
       clock,
       fetch,
@@ -96,7 +96,7 @@ export class LicenseDuties implements Part {
 
   tick(): void {
     this.#calendar?.tick()
-    const { serial } = this.#context.ledger().licenseKey()
+    const { serial } = this.#context.ledger().licenses.licenseKey()
     if (serial !== this.#preparedSerial) this.#integrity?.keyChanged()
     this.#preparedSerial = serial
     this.#integrity?.tick()

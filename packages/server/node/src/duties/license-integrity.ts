@@ -15,7 +15,7 @@ const CHECK_MS = 24 * 3_600_000
  */
 export class LicenseIntegrity {
   readonly #replica: Pick<Replica, 'isServing' | 'leadership' | 'proposeDuty'>
-  readonly #ledger: () => Pick<Ledger, 'identity' | 'query' | 'restriction' | 'successions'>
+  readonly #ledger: () => Pick<Ledger, 'licenses' | 'query'>
   readonly #vendor: Vendor | undefined
   readonly #clock: Clock
   readonly #logger: Logger
@@ -27,7 +27,7 @@ export class LicenseIntegrity {
 
   constructor(options: {
     replica: Pick<Replica, 'isServing' | 'leadership' | 'proposeDuty'>
-    ledger: () => Pick<Ledger, 'identity' | 'query' | 'restriction' | 'successions'>
+    ledger: () => Pick<Ledger, 'licenses' | 'query'>
     /** The vendor's data from the configuration, including the public key that verifies license keys. */
     vendor: Vendor | undefined
     clock: Clock
@@ -103,10 +103,10 @@ export class LicenseIntegrity {
     if (!answer.ok) throw new Error(`a read of the ledger was refused: ${answer.cause}`)
     const { serial, validity } = answer.value
     if (serial === 0) return
-    const { binding } = ledger.identity ?? {}
+    const { binding } = ledger.licenses.identity ?? {}
     const isReleased = binding?.end === 'released' && binding.installationId === validity.installationId
     const reason = isReleased ? 'released' : this.#complaintOf(answer.value, vendor)
     if (reason !== '') this.#logger.error({ serial, reason }, 'the stored license key fails its check')
-    if (reason !== ledger.restriction) this.#replica.proposeDuty({ op: 'license.restrict', reason })
+    if (reason !== ledger.licenses.restriction) this.#replica.proposeDuty({ op: 'license.restrict', reason })
   }
 }

@@ -21,7 +21,7 @@ export interface ValidationOptions {
   readonly cluster: string
   readonly publicKeyPem: string
   readonly replica: Pick<Replica, 'isServing' | 'proposeDuty'> & {
-    readonly ledger: Pick<Ledger, 'successions'>
+    readonly ledger: Pick<Ledger, 'licenses'>
   }
   readonly validity: () => ResultOf<'license.validity'>
   /**
@@ -127,7 +127,7 @@ export class LicenseValidation {
         this.#isAsking = false
         this.#ended(
           request,
-          readAnswerOrFailure(answer, request, publicKeyPem, replica.ledger.successions),
+          readAnswerOrFailure(answer, request, publicKeyPem, replica.ledger.licenses.successions),
           report?.nextDay,
         )
       })

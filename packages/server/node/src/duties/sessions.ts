@@ -47,7 +47,7 @@ export class SessionDuties implements Part {
   }
 
   serving(): void {
-    this.#keeper.start(this.#context.ledger().liveSessions())
+    this.#keeper.start(this.#context.ledger().sessions.liveSessions())
   }
 
   leadershipChanged(now: Leadership, before: Leadership): void {

@@ -19,7 +19,7 @@ export class BookKeeper {
    */
   read(): HardlockBook {
     const book = this.licensed()
-    const isWaived = book.consent !== undefined && this.#ledger().emergencyDays().includes(book.day)
+    const isWaived = book.consent !== undefined && this.#ledger().licenses.emergencyDays().includes(book.day)
     return isWaived ? { ...book, consent: undefined } : book
   }
 
@@ -31,7 +31,7 @@ export class BookKeeper {
   licensed(): HardlockBook {
     const ledger = this.#ledger()
     const { escrows, enrolled, struck } = ledger.hardlocks
-    const { body, nowMs, hardlockFile } = ledger.licenseKey()
+    const { body, nowMs, hardlockFile } = ledger.licenses.licenseKey()
     if (body !== this.#body || hardlockFile !== this.#hardlockFile) {
       this.#body = body
       this.#hardlockFile = hardlockFile

@@ -71,7 +71,7 @@ export class IncidentCloser implements Part {
       .filter(({ about, end }) => about.kind === 'users.unserved' && !end)
     if (lasting.length === 0) return
     const wallMs = environment.clock.wallMs()
-    const short = ledger().shortNamespaces(wallMs)
+    const short = ledger().licenses.shortNamespaces(wallMs)
     for (const { about, sinceMs } of lasting) {
       const isShort = about.namespace === undefined ? short.size > 0 : short.has(about.namespace)
       // End the incident when the shortage of licenses is over, or after one hour. A shortage may never end, and the

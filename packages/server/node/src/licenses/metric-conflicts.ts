@@ -25,7 +25,7 @@ export class MetricConflicts implements Part {
     if (!replica()?.isServing) return {}
     const fromMs = environment.clock.wallMs() - AGE_MAX_MS
     const found = ledger()
-      .metricConflicts()
+      .licenses.metricConflicts()
       .filter(({ other }) => other.atMs >= fromMs)
     return found.length === 0 ? {} : { metricConflicts: found.slice(0, SHOWN_MAX) }
   }

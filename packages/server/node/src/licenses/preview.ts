@@ -20,7 +20,7 @@ export async function previewKey(
   { ledger, queue, wallMs }: PreviewSources,
   command: KeyInstallCommand,
 ): Promise<Result> {
-  const run = ledger.preview(command, { wallMs })
+  const run = ledger.licenses.preview(command, { wallMs })
   if (!run.ok) return run
   const value = { ...run.answer, reducedBelowUse: belowUse(ledger, JSON.parse(command.body) as KeyBody) }
   // If the queue of previews (simulations of a license change) is full, do not run this preview, and report it as
@@ -46,13 +46,13 @@ export async function previewChange(
     }
   }
   const change: LicenseChange = rules ? { op: 'license.rules', rules } : { op: 'site.delegate', ...share! }
-  const run = ledger.preview(change, { wallMs })
+  const run = ledger.licenses.preview(change, { wallMs })
   return run.ok ? { ok: true, value: await queue.finish(run) } : run
 }
 
 function belowUse(ledger: Ledger, to: KeyBody): readonly object[] {
   if (to.kind !== 'license') return []
-  const { body } = ledger.licenseKey()
+  const { body } = ledger.licenses.licenseKey()
   const from = body === '' ? undefined : (JSON.parse(body) as LicenseKey)
   const listed = ledger.query({ op: 'license.list' })
   if (!listed.ok) throw new Error(`a read of the ledger was refused: ${listed.cause}`)

@@ -32,7 +32,7 @@ interface ReportOptions {
  * are never sent.
  */
 export function usageReport(
-  ledger: Pick<Ledger, 'usageOf' | 'hourlyUse'>,
+  ledger: Pick<Ledger, 'licenses'>,
   since: Pick<ResultOf<'license.validity'>, 'validatedMs' | 'calendarMs' | 'sentDay'>,
   options: ReportOptions = { isDetailed: false },
 ): UsageReport {
@@ -62,7 +62,7 @@ function sizeOf(rows: readonly UsageDay[]): number {
  * Adds the most used features of each product to one day's rows of a usage report. Returns the rows without features if
  * the result would be too large.
  */
-function withFeatures(rows: UsageDay[], ledger: Pick<Ledger, 'usageOf'>, fromMs: number): UsageDay[] {
+function withFeatures(rows: UsageDay[], ledger: Pick<Ledger, 'licenses'>, fromMs: number): UsageDay[] {
   const apart = usedOn(ledger, fromMs, 'product', 'homologation')
   const most = [
     ...apart.map((use) => ({ ...use, key: `${HOMOLOGATION_USE}/${use.key}` })),
@@ -85,14 +85,14 @@ function withFeatures(rows: UsageDay[], ledger: Pick<Ledger, 'usageOf'>, fromMs:
 }
 
 function rowsOfDay(
-  ledger: Pick<Ledger, 'usageOf' | 'hourlyUse'>,
+  ledger: Pick<Ledger, 'licenses'>,
   fromMs: number,
   { isDetailed }: ReportOptions,
 ): UsageDay[] {
   const used = usedOn(ledger, fromMs, 'product')
   const day = formatDay(fromMs)
   const hasDetails = isDetailed && used.length <= USAGE_HOURLY_ROWS
-  const byProduct = ledger.hourlyUse(fromMs)
+  const byProduct = ledger.licenses.hourlyUse(fromMs)
   return used.map(
     ({ key, unitMs, checkouts, peak, refusedUsers: denied = 0, refusedUsersByCause: causes }) => {
       const hours = byProduct.get(Number(key))
@@ -113,17 +113,17 @@ const formatDay = (dayMs: number): string => new Date(dayMs).toISOString().slice
 
 /** Returns the license use of one day, by product or by feature. Reads all pages of the ledger's result. */
 function usedOn(
-  ledger: Pick<Ledger, 'usageOf'>,
+  ledger: Pick<Ledger, 'licenses'>,
   fromMs: number,
   by: 'product' | 'feature',
-  part: Parameters<Ledger['usageOf']>[1] = 'counted',
+  part: Parameters<Ledger['licenses']['usageOf']>[1] = 'counted',
 ): UsageRows {
   const rows: UsageRows[number][] = []
   let after: string | undefined
   do {
     const page = { limit: limits.pageMax, ...(after !== undefined && { after }) }
     const read = { op: 'license.usage', fromMs, toMs: fromMs + DAY_MS, by, ...page } as const
-    const { rows: more, next } = ledger.usageOf(read, part)
+    const { rows: more, next } = ledger.licenses.usageOf(read, part)
     rows.push(...more)
     after = next
   } while (after !== undefined)

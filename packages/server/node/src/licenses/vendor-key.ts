@@ -60,7 +60,7 @@ export function readVendor(license: Config['license']): Vendor | undefined {
  */
 export function vendorInForce(
   configured: Vendor | undefined,
-  { identity, successions }: Pick<Ledger, 'identity' | 'successions'>,
+  { licenses: { identity, successions } }: Pick<Ledger, 'licenses'>,
 ): Vendor | undefined {
   const kept = identity?.service?.publicKeys ?? []
   const vendor = configured ?? (kept.length === 0 ? undefined : vendorWith(kept))

@@ -138,7 +138,7 @@ export class LicenseAdmin {
    * before the activation is complete.
    */
   #hasIdentity(installationId: string, isLook: boolean): boolean {
-    const { binding, begun } = this.#replica()!.ledger.identity ?? {}
+    const { binding, begun } = this.#replica()!.ledger.licenses.identity ?? {}
     if (isLook && begun?.installationId === installationId) return true
     return binding?.installationId === installationId && binding.end !== 'released'
   }
@@ -175,7 +175,7 @@ export class LicenseAdmin {
     by: string,
   ): Promise<Result> {
     const { ledger } = this.#replica()!
-    const key = ledger.licenseKey()
+    const key = ledger.licenses.licenseKey()
     const { body } = key.hardlockFile ?? key
     const consent = body === '' ? undefined : (JSON.parse(body) as LicenseKey).hardlock
     const known = undo ? [...ledger.hardlocks.struck] : (consent?.devices ?? []).map((each) => each.serial)
@@ -213,7 +213,7 @@ export class LicenseAdmin {
    */
   async #lend({ tokens, ageMs }: Extract<AdminRequest, { op: 'site.lend' }>): Promise<Result> {
     const { ledger } = this.#replica()!
-    const { body, nowMs } = ledger.licenseKey()
+    const { body, nowMs } = ledger.licenses.licenseKey()
     const delegation = body === '' ? undefined : (JSON.parse(body) as LicenseKey).delegation
     if (delegation === undefined) return refuse('noDelegation')
     const units: RequestOf<'site.lent'>['units'][number][] = []

@@ -196,7 +196,7 @@ export class Membership implements Part {
     const running = replica()
     const oldServedMs = this.#hold.pendingMs
     const afterMs = probeAfterMs(config)
-    const { position } = ledger()
+    const { position } = ledger().recovery
     return {
       version: PEER_VERSION,
       level: environment.featureLevel,
@@ -349,8 +349,8 @@ export class Membership implements Part {
       // Also compare how far the member's ledger and this leader's ledger have come, because the log entries may have
       // been compacted. Skip a position from the current term (each term has a random `nonce`), because a follower may
       // apply an entry a moment before its leader.
-      if (position === undefined || position.nonce === ledger.position?.nonce) return false
-      return ledger.verdictOn(position) === 'lost'
+      if (position === undefined || position.nonce === ledger.recovery.position?.nonce) return false
+      return ledger.recovery.verdictOn(position) === 'lost'
     })
   }
 

@@ -70,7 +70,7 @@ export class SequenceHold {
   }
 
   #isAfterHold(servedMs: number): boolean {
-    const { loss } = this.#context.ledger()
+    const { loss } = this.#context.ledger().recovery
     return loss !== undefined && servedMs > loss.wallMs
   }
 }

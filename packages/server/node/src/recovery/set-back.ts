@@ -55,7 +55,8 @@ export class SetBack implements Part {
   mark(): Uint8Array | undefined {
     const ledger = this.#context.ledger()
     if (this.#signed?.index === ledger.index) return this.#signed.bytes
-    const { interruptions, markKey, position, wallMs } = ledger
+    const { wallMs } = ledger
+    const { interruptions, markKey, position } = ledger.recovery
     if (markKey === undefined || position === undefined) return undefined
     const bytes = signMark({ ...position, interruptions, wallMs, sum: this.#sumAt(position) }, markKey)
     this.#signed = { index: position.index, bytes }
@@ -71,10 +72,10 @@ export class SetBack implements Part {
    */
   judge(bytes: Uint8Array, client: string): boolean {
     const { ledger, replica } = this.#context
-    const key = ledger().markKey
+    const key = ledger().recovery.markKey
     const mark = key === undefined ? undefined : readMark(bytes, key)
     if (mark === undefined || !this.#isLost(mark)) return false
-    if (ledger().isOfCopy(mark, this.#dateMs(replica()!.confState.voters))) {
+    if (ledger().recovery.isOfCopy(mark, this.#dateMs(replica()!.confState.voters))) {
       const { startMs } = mark.interruptions.at(-1)!
       replica()!.proposeDuty({
         op: 'cluster.copyUsed',
@@ -123,13 +124,13 @@ export class SetBack implements Part {
   }
 
   status(): object {
-    const setBack = this.#context.ledger().unresolvedSetBack
+    const setBack = this.#context.ledger().recovery.unresolvedSetBack
     return setBack === undefined ? {} : { setBack }
   }
 
   #beginMarks(replica: Replica): void {
     const { environment, ledger } = this.#context
-    if (ledger().markKey !== undefined || replica.leadership.term === this.#keyTerm) return
+    if (ledger().recovery.markKey !== undefined || replica.leadership.term === this.#keyTerm) return
     this.#keyTerm = replica.leadership.term
     replica.proposeFirst({
       op: 'marks.begun',
@@ -144,7 +145,8 @@ export class SetBack implements Part {
    * other periodic commands are then too rare.
    */
   #writeIfIdle(replica: Replica): void {
-    const { index, interruptions, timeMs } = replica.ledger
+    const { index, timeMs } = replica.ledger
+    const { interruptions } = replica.ledger.recovery
     const isDue = interruptions.length > 0 && replica.clusterClock.nowMs() - timeMs > ENTRY_GAP_MS_MAX / 2
     if (isDue && index !== this.#idleIndex && replica.proposeTime()) this.#idleIndex = index
   }
@@ -168,7 +170,7 @@ export class SetBack implements Part {
   }
 
   #isLost(mark: Mark): boolean {
-    const verdict = this.#context.ledger().verdictOn(mark)
+    const verdict = this.#context.ledger().recovery.verdictOn(mark)
     if (verdict !== 'reached') return verdict === 'lost'
     // The client has seen a log index and term that this log has too, so compare the running checksums at that index. A
     // virtual machine that was reverted to a snapshot, including its RAM, writes different entries in the same Raft

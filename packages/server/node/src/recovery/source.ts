@@ -126,7 +126,7 @@ function sourceOf(
   ledger.checkInvariants()
   const rows = [...ledger.rows()]
   const key = ledger.query({ op: 'key.show' })
-  const { body } = ledger.licenseKey().hardlockFile ?? ledger.licenseKey()
+  const { body } = ledger.licenses.licenseKey().hardlockFile ?? ledger.licenses.licenseKey()
   const hardlock = body !== '' ? (JSON.parse(body) as LicenseKey).hardlock : undefined
   return {
     ...about,

@@ -25,7 +25,10 @@ interface Caller {
   readonly namespace: string
 }
 
-export type Ownerships = Pick<Ledger, 'namespaceOf' | 'namespacesOfLicense'>
+export interface Ownerships {
+  readonly sessions: Pick<Ledger['sessions'], 'namespaceOf'>
+  readonly licenses: Pick<Ledger['licenses'], 'namespacesOfLicense'>
+}
 
 export function forbiddenIn(
   request: Request,
@@ -39,8 +42,10 @@ export function forbiddenIn(
   if (named !== undefined)
     return { namespace: named, allowed: restriction.namespaces.slice(0, ALLOWED_SHOWN_MAX) }
   const hidden = [
-    'session' in request && request.session !== undefined ? ledger?.namespaceOf(request.session) : undefined,
-    ...(ledger?.namespacesOfLicense(request, caller.session) ?? []),
+    'session' in request && request.session !== undefined
+      ? ledger?.sessions.namespaceOf(request.session)
+      : undefined,
+    ...(ledger?.licenses.namespacesOfLicense(request, caller.session) ?? []),
   ].find(isForeign)
   if (hidden !== undefined) return { namespace: hidden, ...(hidden !== ALL && { isHidden: true }) }
   if (!restriction.hasNames) return undefined

@@ -303,7 +303,7 @@ export class KitCluster {
     const { session } = line
     const result = isDone ? this.#result(node, line, request) : undefined
     if (result !== undefined) {
-      const isClosing = op === 'session.close' && this.#ledger.isClosing(session)
+      const isClosing = op === 'session.close' && this.#ledger.sessions.isClosing(session)
       this.#answer(
         line,
         op,
@@ -319,7 +319,7 @@ export class KitCluster {
 
   /** A session that held much is released in steps. */
   async #whenClosed(session: number): Promise<void> {
-    while (this.#ledger.isClosing(session) && this.nodes[0]!.server.listening)
+    while (this.#ledger.sessions.isClosing(session) && this.nodes[0]!.server.listening)
       await new Promise((resolve) => setTimeout(resolve, lookMs))
   }
 

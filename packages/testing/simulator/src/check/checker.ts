@@ -12,7 +12,7 @@ export interface Step {
   readonly outcome: number
   /** In the order in which it happened; what a command emits comes before the command itself. */
   readonly log: readonly Happening[]
-  readonly ledger: Pick<Ledger, 'query' | 'liveSessions' | 'checkInvariants' | 'revision' | 'timeMs'>
+  readonly ledger: Pick<Ledger, 'query' | 'checkInvariants' | 'revision' | 'timeMs'>
 }
 
 export type Happening =

@@ -166,7 +166,7 @@ export class Panel {
 /** A request that waits is answered by the ledger's own number, also if its caller knows it by a key. */
 function numbered(command: ClientCommand | DutyRequest, ledger: Ledger): ClientCommand | DutyRequest {
   if ('op' in command || command.call === undefined) return command
-  return { ...command, id: ledger.waitingIdOf(command.session, command.call.request) ?? command.id }
+  return { ...command, id: ledger.sessions.waitingIdOf(command.session, command.call.request) ?? command.id }
 }
 
 function stepOf(

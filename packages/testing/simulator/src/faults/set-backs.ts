@@ -116,7 +116,7 @@ class SetBacks {
     // A copy from before the key of the marks cannot verify one.
     await this.#until(
       'the cluster gives marks',
-      () => this.#cluster.leader?.replica?.ledger.markKey !== undefined,
+      () => this.#cluster.leader?.replica?.ledger.recovery.markKey !== undefined,
     )
     const [first, second, sleeper] = [this.#server(), this.#server(), this.#server()]
     await this.#work(first)

@@ -38,7 +38,7 @@ class ProgramScene extends Outage {
 
   /** Whether another program can begin here: what a failed one has left behind ends with its sessions. */
   isFit(): Promise<boolean> {
-    const isEmpty = () => this.cluster.isWhole && [...this.ledger.liveSessions()].length === 0
+    const isEmpty = () => this.cluster.isWhole && [...this.ledger.sessions.liveSessions()].length === 0
     return this.played < programsPerCluster
       ? this.reach(4 * ttlMs, () => this.world.violation === undefined && isEmpty())
       : Promise.resolve(false)

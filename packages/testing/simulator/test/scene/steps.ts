@@ -12,7 +12,7 @@ export const OK: Result = { ok: true, value: {} }
 
 export function step(index: number, log: readonly Happening[], more: Partial<Step> = {}): Step {
   const query = (() => OK) as Step['ledger']['query']
-  const ledger = { query, liveSessions: function* () {}, checkInvariants: () => {}, revision: 0, timeMs: 0 }
+  const ledger = { query, checkInvariants: () => {}, revision: 0, timeMs: 0 }
   return { index, term: 1, bytes: 1, outcome: 1, log, ledger, ...more }
 }
 
