@@ -58,8 +58,6 @@ await t.test('the table is as wide as a terminal, and the page has the curves', 
     missed: missedAims(results),
     verdict: {
       answered: 1_000,
-      lost: [],
-      doubled: [],
       surprises: [],
       audit: { ok: true, verdicts: [] },
       history: { verdict: 'ok', operations: 1_000, findings: [] },

@@ -47,19 +47,10 @@ export function failureLine({ scenario, failure, seed }: ScenarioResult): string
 }
 
 /** What was found out about the requests of all clients. */
-export function verdictLines({
-  answered,
-  lost,
-  doubled,
-  surprises,
-  audit,
-  history,
-}: ScenarioVerdict): string[] {
+export function verdictLines({ answered, surprises, audit, history }: ScenarioVerdict): string[] {
   const broken = audit.verdicts.filter(({ found }) => found > 0)
   return [
-    `requests answered ${answered.toLocaleString('en-US')}, lost ${lost.length}, doubled ${doubled.length}`,
-    ...some('lost', lost),
-    ...some('doubled', doubled),
+    `requests answered ${answered.toLocaleString('en-US')}`,
     ...some('surprise', surprises),
     `audit: ${audit.ok ? `ok (${audit.verdicts.length} rules)` : 'BROKEN'}`,
     ...broken.flatMap(({ rule, findings }) =>

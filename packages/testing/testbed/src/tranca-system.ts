@@ -42,7 +42,6 @@ import type {
   Readers,
   Recovery,
 } from './system.ts'
-import { tallyOf } from './tally.ts'
 import { adminTls } from './tls.ts'
 import { tranca } from './tranca-command.ts'
 import type { HistoryVerdict, Judgment } from './verdict.ts'
@@ -325,7 +324,6 @@ export class TrancaSystem implements ManagedSystem {
     const operations = [...operationsOf(seenIn(history), { units: 'users' }), ...this.#recovery!.raises]
     const verdict = {
       answered: history.calls.filter(({ outcome }) => outcome.status === 'ok').length,
-      ...tallyOf(history, after),
       surprises,
       audit: audit({ history, before: this.#before!, after, surprises }),
       history: historyVerdict(operations),

@@ -4,10 +4,6 @@ import type { AuditReport } from '@tranca/observe'
 /** The results of all requests of a scenario. */
 export interface ScenarioVerdict {
   readonly answered: number
-  /** Requests that were answered but have no effect, or were never answered. One line for each. */
-  readonly lost: readonly string[]
-  /** Requests with two effects, and effects without a request. One line for each. */
-  readonly doubled: readonly string[]
   /** Unexpected refusals, lost sessions, and members that stopped by themselves. */
   readonly surprises: readonly string[]
   /** The comparison of all calls with the state of the cluster. */
@@ -29,7 +25,6 @@ export interface Judgment {
   readonly operations: readonly Operation[]
 }
 
-export function holds({ lost, doubled, surprises, audit, history }: ScenarioVerdict): boolean {
-  const isClean = lost.length === 0 && doubled.length === 0 && surprises.length === 0
-  return isClean && audit.ok && history.verdict === 'ok'
+export function holds({ surprises, audit, history }: ScenarioVerdict): boolean {
+  return surprises.length === 0 && audit.ok && history.verdict === 'ok'
 }

@@ -70,7 +70,7 @@ function isAlive(pid: number): boolean {
 /** A cluster in which everything goes well, or in which the leader cannot be killed. */
 function fakeCluster(kill: () => Promise<void> = async () => undefined): ManagedSystem {
   const verdict = {
-    ...{ answered: 10, lost: [], doubled: [], surprises: [] },
+    ...{ answered: 10, surprises: [] },
     audit: { ok: true, verdicts: [] },
     history: { verdict: 'ok', operations: 0, findings: [] },
   }

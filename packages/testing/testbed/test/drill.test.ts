@@ -6,13 +6,21 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { checkHistory, parseHistory, writeHistory } from '@tranca/history-checker'
-import { type AnyRequest, type History, operationsOf, seenIn } from '@tranca/observe'
+import {
+  type AnyRequest,
+  audit,
+  type ClusterState,
+  type History,
+  operationsOf,
+  seenIn,
+} from '@tranca/observe'
 import {
   checkinOf,
   checkoutOf,
   clusterState,
   granted,
   issued,
+  licenseState,
   lockOf,
   Story,
   sequenceState,
@@ -37,7 +45,6 @@ import { pauseLeader } from '../src/scenarios/pause-leader.ts'
 import { returnInPeace } from '../src/scenarios/return-in-peace.ts'
 import { silencesOf, summarize } from '../src/silence.ts'
 import type { ManagedSystem } from '../src/system.ts'
-import { tallyOf } from '../src/tally.ts'
 import { Trial } from '../src/trial.ts'
 
 function homeOf(t: { teardown(end: () => void): void }): string {
@@ -144,6 +151,7 @@ const readFast = (owner: string): AnyRequest => {
 const value = (number: number): string => String(number).padStart(10, '0')
 const counters = (fast: number, gapless: number, free: number[] = []) =>
   clusterState({
+    licenses: licenseState().licenses,
     sequences: [
       sequenceState({ name: FAST, scope: { ...SCOPE, period: '' }, spec: specs[FAST], last: value(fast) }),
       sequenceState({
@@ -169,8 +177,13 @@ function story(): Story {
   return story
 }
 
+const findingsOf = (history: History, after: ClusterState) =>
+  audit({ history, before: clusterState(), after }).verdicts.flatMap(({ findings }) =>
+    findings.map(({ message }) => message),
+  )
+
 await t.test('a history without a flaw has nothing lost and nothing doubled', async (t) => {
-  t.strictSame(tallyOf(story(), counters(2, 1)), { lost: [], doubled: [] })
+  t.strictSame(findingsOf(story(), counters(2, 1)), [])
 })
 
 const wordsOf = (history: History) => operationsOf(seenIn(history), { units: 'users' })
@@ -213,9 +226,9 @@ await t.test('a client that was cut off leaves what it held, and no request that
   printed.unknown(gone, 5, nextFast('u1'))
   Object.assign(gone, { end: 'cut', endedMs: 6 })
   const next = printed.client('c2')
-  printed.ok(next, [8, 9], lockOf('u2', lockName(0)), { token: 6, counts: [1] })
+  printed.ok(next, [8, 9], lockOf('u2', lockName(0)), { token: 8, counts: [1] })
   t.match(checkHistory(wordsOf(printed)), { verdict: 'ok' })
-  t.strictSame(tallyOf(printed, counters(1, 0)), { lost: [], doubled: [] })
+  t.strictSame(findingsOf(printed, counters(1, 0)), [])
   Object.assign(gone, { end: undefined, endedMs: undefined })
   t.match(checkHistory(wordsOf(printed)), { verdict: 'violation' }, 'one that lives still holds it')
 })
@@ -232,34 +245,31 @@ await t.test('after a disaster the ERP knows the largest numbers that anybody he
 })
 
 await t.test('an effect that is gone is a lost request', async (t) => {
-  t.match(tallyOf(story(), counters(1, 1)).lost, [
-    /number 0000000002 of c1.*counter of fast is at 0000000001/,
-  ])
-  t.match(tallyOf(story(), counters(2, 1, [1])).lost, [/number 0000000001 was confirmed.*open again/])
-  t.equal(tallyOf(story(), clusterState()).lost.length, 3, 'counters are gone')
+  t.match(findingsOf(story(), counters(1, 1)), [/number 0000000002 of fast.*counter is at 0000000001/])
+  t.match(findingsOf(story(), counters(2, 1, [1])), [/number 0000000001 of gapless.*both confirmed and free/])
+  t.match(findingsOf(story(), licenseState()), [/gapless.*does not know it/, /fast.*does not know it/])
   const unanswered = story()
   unanswered.unknown(unanswered.clients[0]!, 20, nextFast('u1'))
-  t.match(tallyOf(unanswered, counters(3, 1)), { lost: [/never answered/], doubled: { length: 0 } })
+  t.match(findingsOf(unanswered, counters(3, 1)), [/sequence.next of c1/])
   const back = story()
-  back.ok(back.clients[0]!, [20, 21], lockOf('u1', lockName(0)), { token: 4, counts: [1] })
-  t.match(tallyOf(back, counters(2, 1)).lost, [/token 4 of c1.*came after 5/])
+  back.ok(back.clients[0]!, [20, 21], lockOf('u1', lockName(1)), { token: 4, counts: [1] })
+  t.match(findingsOf(back, counters(2, 1)), [/token 4 was given to c1.*had token 7/])
   const grants = [{ grant: 7, product: 4_000, session: 1, owner: 'u1' }]
-  const licenses = { serial: 1, products: [], grants, usageFromMs: 0, usage: [] }
-  t.match(tallyOf(story(), { ...counters(2, 1), licenses }).lost, [/grant 7 was given back/])
+  const { licenses } = licenseState({ grants })
+  t.match(findingsOf(story(), { ...counters(2, 1), licenses }), [/grant 7 .*was given back/])
 })
 
 await t.test('a second effect is a doubled request', async (t) => {
-  t.match(tallyOf(story(), counters(3, 1)).doubled, [
-    /number 0000000003 of fast was issued, and nobody asked/,
-  ])
-  t.match(tallyOf(story(), counters(2, 2)).doubled, [/number 0000000002 of gapless/])
+  t.match(findingsOf(story(), counters(3, 1)), [/1 number of fast.* went to nobody/])
+  t.match(findingsOf(story(), counters(2, 2)), [/number 0000000002 of gapless/])
   const twice = story()
   const other = twice.client('c2')
   twice.ok(other, [20, 21], nextFast('u2'), issued(value(2)))
   twice.ok(other, [22, 23], reserveGapless('u2'), { value: value(1), prefix: '', period: '', reissued: true })
   twice.ok(other, [24, 25], lockOf('u2', lockName(0)), { token: 5, counts: [1] })
   twice.ok(other, [26, 27], checkoutOf('u2'), granted(7, 1))
-  t.match(tallyOf(twice, counters(2, 1)).doubled, [/0000000002/, /0000000001/, /token 5/, /grant 7/])
+  const found = findingsOf(twice, counters(2, 1)).join('\n')
+  for (const effect of [/0000000002/, /0000000001/, /token 5/, /grant 7/]) t.match(found, effect)
 })
 
 await t.test(
@@ -278,8 +288,6 @@ await t.test(
     })
     t.match(result, { ok: true, scenario: 'kill-leader', seed: 11, failure: undefined })
     t.match(result.verdict, {
-      lost: { length: 0 },
-      doubled: { length: 0 },
       surprises: { length: 0 },
       audit: { ok: true },
       history: { verdict: 'ok' },
@@ -295,7 +303,7 @@ await t.test(
     }
     t.match(lines, [/trial 1: n\d killed; without an answer, ms: lock [\d.,]+, next /])
     const text = scenarioLines(result).join('\n')
-    t.match(text, /requests answered \d.*, lost 0, doubled 0\n/)
+    t.match(text, /requests answered [\d,]+\n/)
     t.match(text, /audit: ok/)
     t.match(text, /history: ok \(\d/)
     t.match(text, /everything was correct$/)

@@ -1,7 +1,6 @@
 import type { ConsumerPart } from '@tranca/license-key'
 import { doneAs, nameOf } from '../record/history.ts'
 import { counted, Findings, type RuleVerdict } from './finding.ts'
-import { grouped } from './grouped.ts'
 import type { License, Licensing } from './licensing.ts'
 import type { LicenseState } from './state.ts'
 import { isCounted, walk } from './units.ts'
@@ -32,7 +31,7 @@ export function auditGrants(
   for (const call of lost) {
     findings.add(`${call.request.op} of ${nameOf(call)}: it had the grant, yet was told that it had not`)
   }
-  for (const [product, list] of grouped(licenses, ({ product }) => product)) {
+  for (const [product, list] of Map.groupBy(licenses, ({ product }) => product)) {
     const state = after?.products.find((each) => each.product === product)
     if (state !== undefined && isCounted(state))
       auditConsumers(list, (license) => consumerOf(license, state.consumerKey, after!), findings)

@@ -1,6 +1,5 @@
 import { nameOf } from '../record/history.ts'
 import { counted, Findings, type RuleVerdict } from './finding.ts'
-import { grouped } from './grouped.ts'
 import type { Handed, License, Licensing } from './licensing.ts'
 import type { LicensedState, LicenseState } from './state.ts'
 
@@ -15,14 +14,14 @@ export function auditUnits(
   after: LicenseState | undefined,
 ): RuleVerdict {
   const findings = new Findings('unitsWithin')
-  const byProduct = grouped(licenses, ({ product }) => product)
+  const byProduct = Map.groupBy(licenses, ({ product }) => product)
   for (const [product, list] of byProduct) {
     const inForce = inForceOf(product, before, after)
     if (inForce === undefined) {
       findings.add(`product ${product}: granted to ${nameOf(list[0]!.by)}, and not in the contract`)
     } else if (inForce.isCounted) auditPool(product, list, inForce.units, findings)
   }
-  for (const [lease, list] of grouped(handed, (hand) => hand.lease)) auditLease(lease, list, findings)
+  for (const [lease, list] of Map.groupBy(handed, (hand) => hand.lease)) auditLease(lease, list, findings)
   return findings.verdict(`${counted(licenses.length, 'grant')} of ${counted(byProduct.size, 'product')}`)
 }
 
