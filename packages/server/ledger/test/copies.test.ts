@@ -143,7 +143,9 @@ await t.test('a cluster that was wrongly set back at level 6 goes on after one s
       spec: { ...GAPLESS, kind: 'fast' },
     }),
   )
-  const position = { ...world.ledger.recovery.position!, nonce: 'cc' }
+  // At level 6 the frozen ledger runs, which has no `recovery`.
+  const frozen = world.ledger as unknown as typeof world.ledger.recovery
+  const position = { ...frozen.position!, nonce: 'cc' }
   const proof = { members: [], aheadMs: world.wallMs, epoch: position.epoch }
   world.ledger.applyDuty({ op: 'cluster.setBack', witness: 'test-pc', ...proof })
   const admin = world.raise().open('admin')
