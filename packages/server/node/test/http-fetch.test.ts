@@ -6,6 +6,7 @@ import { readFileSync } from 'node:fs'
 import { createServer as plainServer } from 'node:http'
 import { createServer as secureServer } from 'node:https'
 import { type AddressInfo, connect, createServer, type Server, type Socket } from 'node:net'
+import { getCACertificates, setDefaultCACertificates } from 'node:tls'
 import { inspect } from 'node:util'
 import t, { type Test } from 'tap'
 import type { FetchRequest } from '../src/environment/fetch.ts'
@@ -37,6 +38,33 @@ function certificate(folder: string, names: string): { key: string; cert: string
   })
   return { key: readFileSync(key, 'utf8'), cert: readFileSync(cert, 'utf8') }
 }
+
+t.test(
+  'one more authority leaves those of the machine trusted',
+  { skip: !hasOpenssl && 'needs openssl' },
+  async (t) => {
+    const folder = t.testdir()
+    const { cert: ca } = certificate(folder, 'DNS:proxy.test')
+    const own = certificate(folder, 'DNS:localhost')
+    const port = await listen(
+      t,
+      secureServer(own, (_, response) => response.end('vendor')),
+    )
+    const post = () =>
+      httpFetch(`https://localhost:${port}/`, {
+        body: '{}',
+        sizeMax: 100,
+        signal: AbortSignal.timeout(120_000),
+        proxy: { ca },
+      })
+    await t.rejects(post(), { code: 'DEPTH_ZERO_SELF_SIGNED_CERT' })
+    // NODE_EXTRA_CA_CERTS adds to the same list.
+    const before = getCACertificates()
+    setDefaultCACertificates([...before, own.cert])
+    t.teardown(() => setDefaultCACertificates(before))
+    t.match(await post(), { status: 200, body: 'vendor' })
+  },
+)
 
 t.test('a vendor is reached through a proxy', { skip: !hasOpenssl && 'needs openssl' }, async (t) => {
   const { key, cert: ca } = certificate(t.testdir(), 'DNS:localhost')

@@ -1,7 +1,7 @@
 import { once } from 'node:events'
 import { type IncomingMessage, request as plainRequest } from 'node:http'
 import { type RequestOptions, request as secureRequest } from 'node:https'
-import { checkServerIdentity, rootCertificates } from 'node:tls'
+import { checkServerIdentity, getCACertificates } from 'node:tls'
 import { HttpsProxyAgent } from 'https-proxy-agent'
 import type { Fetch, FetchRequest } from './fetch.ts'
 
@@ -60,7 +60,7 @@ export const httpFetch: Fetch = async (url, asked) => {
 }
 
 function tlsOptions(target: URL, { proxy = {}, signal }: FetchRequest): RequestOptions {
-  const ca = proxy.ca === undefined ? undefined : [...rootCertificates, proxy.ca]
+  const ca = proxy.ca === undefined ? undefined : [...getCACertificates(), proxy.ca]
   if (proxy.url === undefined) return { ca }
   const headers =
     proxy.login === undefined
