@@ -20,6 +20,8 @@ await t.test('a history is written as it was read, with every digit', async (t) 
 await t.test('digits inside a string stay a string', async (t) => {
   const text = line.replace('"owner": "a"', '"owner": "u \\" 90071992547409931"')
   t.equal(operations(text)[0]?.args.owner, 'u " 90071992547409931')
+  const fraction = line.replace('"owner": "a"', '"owner": "a", "took_s": 0.30000000000000004')
+  t.equal(operations(fraction)[0]?.args.took_s, 0.1 + 0.2, 'nor are the digits of a fraction')
 })
 
 await t.test('comments, empty lines, CRLF, a byte order mark and no end of line are fine', async (t) => {
