@@ -3,16 +3,11 @@ import type { Reservation } from '../numbers/sequence.ts'
 import { rowOf } from './settle.ts'
 import type { Connection } from './sql.ts'
 import type { NumberTable } from './table.ts'
+import { tuning } from './tuning.ts'
 
 // A block is a group of reserved numbers that are settled together: one number represents the block, and the others are
 // its `companions`. The client looks up only that one number in the table, and applies the result to all. This is
 // correct for rows that one statement has inserted, because no savepoint or failover can undo only some of them.
-
-/**
- * The minimum count of rolled-back numbers that are returned to the cluster as one group. Fewer numbers are returned
- * one by one, because only then can the client detect that one particular number makes every transaction fail.
- */
-const BLOCK_MIN = 10
 
 /**
  * Groups the reserved numbers so that they are settled together. Returns the last number, and stores all the others in
@@ -43,7 +38,7 @@ export async function gatherAborted(
   }
   try {
     for (const ofCounter of singles.values()) {
-      for (let at = 0; at + BLOCK_MIN <= ofCounter.length; at += limits.numbersPerRequestMax) {
+      for (let at = 0; at + tuning.blockMin <= ofCounter.length; at += limits.numbersPerRequestMax) {
         const group = ofCounter.slice(at, at + limits.numbersPerRequestMax)
         await table.guard(connection)
         const unused = await table.unusedOf(connection, group.map(rowOf))

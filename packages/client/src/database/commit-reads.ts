@@ -3,13 +3,8 @@ import type { Timer } from '../runtime/clock.ts'
 import { beforeClose } from '../session/before-close.ts'
 import { type Observation, ReportedCommit } from './reported-commit.ts'
 import type { Settlement } from './settle.ts'
-import { SETTLE_WAIT_MS, type SettleParts, type SettleQueue, STALL_MS } from './settle-queue.ts'
-
-/**
- * The delay before the client reads the row of a number whose COMMIT the application has reported. The reports of this
- * time are collected, so that one query can read the rows of many numbers.
- */
-const GATHER_MS = 100
+import type { SettleParts, SettleQueue } from './settle-queue.ts'
+import { tuning } from './tuning.ts'
 
 /** Decides when the rows are read of the numbers whose COMMIT the application has reported. */
 export class CommitReads {
@@ -40,10 +35,10 @@ export class CommitReads {
     })
     const abandon = () => commit.reportUnproven()
     const watch = (): void => {
-      if (clock.now() >= (this.#queue.stepSinceMs ?? clock.now()) + SETTLE_WAIT_MS) abandon()
-      else timer = clock.setTimer(watch, STALL_MS)
+      if (clock.now() >= (this.#queue.stepSinceMs ?? clock.now()) + tuning.settleWaitMs) abandon()
+      else timer = clock.setTimer(watch, tuning.stallMs)
     }
-    let timer = clock.setTimer(watch, SETTLE_WAIT_MS)
+    let timer = clock.setTimer(watch, tuning.settleWaitMs)
     const wait = (): Promise<Settlement> => {
       this.lookNow()
       return this.#queue.waitUnlessStalled(commit.result)
@@ -62,7 +57,7 @@ export class CommitReads {
     // Delay the read of the number's row, to combine it with other reads, only if the application's report of the
     // COMMIT would be enough to confirm the number. Otherwise read at once, because the number would stay in doubt if
     // the program closed its database pool first.
-    if (commit.isCredible) this.#gatherTimer ??= clock.setTimer(() => this.lookNow(), GATHER_MS)
+    if (commit.isCredible) this.#gatherTimer ??= clock.setTimer(() => this.lookNow(), tuning.gatherMs)
     else this.lookNow()
     return commit
   }

@@ -1,6 +1,5 @@
 import type { NumberRow } from './table.ts'
-
-const COUNTERS_MAX = 10_000
+import { tuning } from './tuning.ts'
 
 /**
  * The largest number of one counter that this process has seen committed. `counter` is the counter's name in the table
@@ -27,7 +26,8 @@ class CommittedNumbers {
     const known = this.#largest.get(key)
     this.#largest.delete(key)
     this.#largest.set(key, known !== undefined && known.value > value ? known : { database, counter, value })
-    if (this.#largest.size > COUNTERS_MAX) this.#largest.delete(this.#largest.keys().next().value!)
+    if (this.#largest.size > tuning.committedCountersMax)
+      this.#largest.delete(this.#largest.keys().next().value!)
   }
 
   of(database: number): Largest[] {

@@ -8,22 +8,7 @@ import { mistake, mustBeSequence } from './mistakes.ts'
 import { rowOf } from './settle.ts'
 import type { Connection } from './sql.ts'
 import type { NumberRow, NumberTable, WrittenInEpoch } from './table.ts'
-
-/**
- * The time limit for the reservation of a drawn number. After it, any client may try to confirm or return the number. A
- * longer transaction is still safe, because the database blocks such attempts while the transaction is open.
- */
-export const TTL_MS = 10_000
-/**
- * The time that is added to the reservations' time limit for each number after the first in one call. It allows for
- * writing that number's document.
- */
-const TTL_EACH_MS = 10
-/**
- * The limit on consecutive numbers that one draw skips because documents already have them. At the limit, the draw
- * fails.
- */
-export const SKIPS_MAX = 10_000
+import { tuning } from './tuning.ts'
 
 /**
  * A group of drawn numbers whose rows one statement has inserted. `number` represents the group, and has the others as
@@ -68,13 +53,17 @@ export async function drawMany(
 ): Promise<Block[]> {
   mustBeSequence(sequence)
   mustBeCount(count)
-  const terms = { ...options, ttlMs: TTL_MS + TTL_EACH_MS * (count - 1), database: table.id }
+  const terms = {
+    ...options,
+    ttlMs: tuning.drawTtlMs + tuning.drawTtlEachMs * (count - 1),
+    database: table.id,
+  }
   const sizeMax = table.dialect.useMany === '' ? 1 : limits.numbersPerRequestMax
   const blocks: Block[] = []
   let unwritten: readonly Reservation[] = []
   try {
     for (let left = count, skips = 0; left > 0;) {
-      if (skips >= SKIPS_MAX) throw mistake('counterBehind', sequence.name)
+      if (skips >= tuning.skipsMax) throw mistake('counterBehind', sequence.name)
       const reserved = await sequence.reserveUpTo(Math.min(left, sizeMax), terms, blocks[0]?.number.period)
       unwritten = reserved
       const { id, rows, epoch } = await use(reserved.map(rowOf))

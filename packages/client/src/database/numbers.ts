@@ -10,7 +10,7 @@ import { requireAwait, requireAwaitMany, throwIfReadWithoutAwait } from './await
 import { gatherAborted } from './blocks.ts'
 import { CommitReads } from './commit-reads.ts'
 import { isSqlite } from './dialects.ts'
-import { type Block, drawMany, SKIPS_MAX, TTL_MS } from './draw-many.ts'
+import { type Block, drawMany } from './draw-many.ts'
 import { isTableMissing, isWriteRefused } from './driver-errors.ts'
 import type { EmergencyDraws } from './emergency-draws.ts'
 import { mistake, mustBeSequence, tableMissing, throwIfLockLost, transactionLost } from './mistakes.ts'
@@ -28,6 +28,7 @@ import type { Connection, Query } from './sql.ts'
 import type { NumberRow, NumberTable, WrittenInEpoch } from './table.ts'
 import { TableCheck } from './table-check.ts'
 import { inTransaction, type Transaction, type TransactionOutcome } from './transaction.ts'
+import { tuning } from './tuning.ts'
 
 export type { SettleOptions }
 
@@ -500,8 +501,13 @@ export class Numbers<Handle = unknown> {
     mustBeSequence(sequence)
     const returned = this.#rollbacks.whenReturned(sequence)
     if (returned !== undefined) await returned
-    for (let skips = 0; skips < SKIPS_MAX; skips += 1) {
-      const number = await sequence.reserve({ signal, deadlineMs, ttlMs: TTL_MS, database: this.#table.id })
+    for (let skips = 0; skips < tuning.skipsMax; skips += 1) {
+      const number = await sequence.reserve({
+        signal,
+        deadlineMs,
+        ttlMs: tuning.drawTtlMs,
+        database: this.#table.id,
+      })
       const isUsed = await use(rowOf(number)).catch((error: unknown) => {
         if (isWriteRefused(error)) return this.#failRefused(number, error)
         onUnused(number)

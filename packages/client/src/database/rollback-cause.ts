@@ -2,6 +2,7 @@ import type { Reservation } from '../numbers/sequence.ts'
 import type { Dialect } from './dialects.ts'
 import { violationOf } from './driver-errors.ts'
 import { type Connection, rawRowsOf, select } from './sql.ts'
+import { tuning } from './tuning.ts'
 
 // This file finds out whether a transaction failed because a stored document already has the drawn number. The text of
 // the database error is no proof; it only shows which unique key to query.
@@ -18,28 +19,11 @@ import { type Connection, rawRowsOf, select } from './sql.ts'
 export type RollbackCause = 'numberStored' | 'numberKey' | 'keyViolated' | 'other'
 
 /**
- * The limit on unique keys that are queried to explain one key violation. MariaDB's error names the key but not the
- * table, so many keys may match.
- */
-const KEYS_MAX = 200
-/**
- * The most values that a key violation error may name for the client to search for the conflicting row. A value may
- * contain the separator, so the client tries each way to group the values into columns, and more values give too many
- * ways.
- */
-const VALUES_MAX = 10
-const MESSAGE_MAX = 2_000
-/**
  * Matches a value from a key violation error that can safely be searched for in SQL. Other characters would need the
  * escaping rules of each engine and driver. `null` is excluded because it means no value, and a value that ends in
  * three dots because the error has truncated it.
  */
 const PLAIN_VALUE = /^(?!null$|.*\.{3}$)[\p{L}\p{N}_ ./#-]*$/u
-/**
- * The largest distance below a drawn number at which another number counts as recently issued. It is used to recognize
- * a recent document in the row that has caused a unique key violation.
- */
-const RECENT_MAX = 100
 
 type Drawn = Pick<Reservation, 'value' | 'text'>
 type Failed = Drawn & {
@@ -99,7 +83,7 @@ function readViolation(
   error: unknown,
   { keyValues }: Dialect,
 ): Record<'message' | 'key', string | undefined> {
-  const message = violationOf(error)?.slice(0, MESSAGE_MAX)
+  const message = violationOf(error)?.slice(0, tuning.messageMax)
   return { message, key: message && new RegExp(keyValues).exec(message)?.[1] }
 }
 
@@ -140,9 +124,9 @@ function isRecentNumber(column: string, { text, value }: Drawn): boolean {
   const [start, ending] = [column.slice(0, -value.length), column.slice(-value.length)]
   const isPrefix = start + value === text || !/[\d.]$/.test(start)
   const isEarlier = ending.length === value.length && /^\d[\dA-Z]*$/.test(ending) && ending < value
-  // The column's number (`ending`) is recent if it is at most `RECENT_MAX` below the drawn number. For numbers that
+  // The column's number (`ending`) is recent if it is at most `tuning.recentMax` below the drawn number. For numbers that
   // contain letters, the distance is NaN, so every earlier number counts as recent.
-  return isPrefix && isEarlier && !(Number(value) - Number(ending) > RECENT_MAX)
+  return isPrefix && isEarlier && !(Number(value) - Number(ending) > tuning.recentMax)
 }
 
 /**
@@ -156,7 +140,11 @@ async function lookUp(
   key: string,
   values: readonly string[],
 ): Promise<KeyLookup[]> {
-  if (uniqueKeys === '' || values.length > VALUES_MAX || !values.every((one) => PLAIN_VALUE.test(one)))
+  if (
+    uniqueKeys === '' ||
+    values.length > tuning.keyValuesMax ||
+    !values.every((one) => PLAIN_VALUE.test(one))
+  )
     return []
   const list = (texts: readonly string[]): string => texts.map((one) => `'${one}'`).join(', ')
   const names = list(message.match(/\w+/g) ?? [])
@@ -165,7 +153,7 @@ async function lookUp(
     uniqueKeys.replaceAll('{count}', String(values.length)).replace('{names}', names).replace('{key}', key),
   )
   const looks: KeyLookup[] = []
-  for (const [start, count] of keys.length > KEYS_MAX ? [] : keys) {
+  for (const [start, count] of keys.length > tuning.keysMax ? [] : keys) {
     const columns = Number(count)
     const rows = divide(values, columns, keySeparator).map((row) => `(${list(row)})`)
     const [row] = rawRowsOf(await connection.run(`${start} IN (${rows.join(', ')}) LIMIT 1`))!

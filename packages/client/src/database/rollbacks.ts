@@ -3,18 +3,10 @@ import { beforeClose } from '../session/before-close.ts'
 import { violationOf } from './driver-errors.ts'
 import { isSuspect } from './rollback-cause.ts'
 import { rowOf, type Settlement } from './settle.ts'
-import { QUEUE_MAX, type SettleParts, type SettleQueue } from './settle-queue.ts'
+import type { SettleParts, SettleQueue } from './settle-queue.ts'
 import type { Connection } from './sql.ts'
+import { tuning } from './tuning.ts'
 
-/**
- * The longest time that a draw waits for the numbers that this process has just rolled back, so that it can reuse them.
- */
-const DRAW_WAIT_MS = 500
-/**
- * The count of rollbacks of one number, for a key violation or an unknown cause, after which draws stop waiting to
- * reuse that number. A stored document may already have it.
- */
-const SUSPICIOUS_MAX = 3
 /**
  * A dummy connection on which every statement fails, used when the database pool does not respond. The cause of a
  * rollback is then derived from the transaction's error alone.
@@ -87,7 +79,7 @@ export class Rollbacks {
       asked?.then((isGone) =>
         isGone ? this.#queue.reports.report(number, 'notCommitted') : this.#queue.add(number, true),
       ) ?? this.#queue.add(number, true)
-    this.#returns.set(number, { result, endMs: clock.now() + DRAW_WAIT_MS })
+    this.#returns.set(number, { result, endMs: clock.now() + tuning.drawWaitMs })
     return result.finally(() => this.#returns.delete(number))
   }
 
@@ -101,9 +93,9 @@ export class Rollbacks {
     if (error !== undefined && violationOf(error) === undefined) return false
     const key = `${rowOf(number).counter} ${number.value}`
     const count = (this.#suspiciousRollbackCounts.get(key) ?? 0) + 1
-    if (this.#suspiciousRollbackCounts.size >= QUEUE_MAX) this.#suspiciousRollbackCounts.clear()
+    if (this.#suspiciousRollbackCounts.size >= tuning.queueMax) this.#suspiciousRollbackCounts.clear()
     this.#suspiciousRollbackCounts.set(key, count)
-    return count >= SUSPICIOUS_MAX
+    return count >= tuning.suspiciousMax
   }
 
   /**

@@ -13,12 +13,8 @@ import type { Source } from './source.ts'
 import type { Connection } from './sql.ts'
 import type { NumberRow, NumberTable, RowOutcome } from './table.ts'
 import type { TableCheck } from './table-check.ts'
+import { tuning } from './tuning.ts'
 
-/**
- * The time limit for one batch in which the background queue looks up numbers in the database, to confirm or return
- * them. After it, the connection returns to its pool, so that the application can use it.
- */
-const BATCH_MS = 200
 /**
  * The time at the start of each background batch that is reserved for numbers that crashed or disconnected clients have
  * left unresolved. Without this priority, a busy application's own numbers would use up every batch.
@@ -26,27 +22,11 @@ const BATCH_MS = 200
 const DOUBTS_MS = 50
 const DOUBTS_MAX = 64
 /**
- * The time after which a caller stops waiting for a number to be settled, if the background queue makes no progress.
- * The caller itself may hold the database connection that the queue is waiting for.
- */
-export const STALL_MS = 1_000
-export const SETTLE_WAIT_MS = 5_000
-/**
- * The longest time that a caller waits for the background queue to get a database connection, if the caller already has
- * a fallback result for its number.
- */
-const LEASE_MS = 100
-/**
  * The timeout for one database step of the background queue that confirms and returns numbers. After the timeout, the
  * connection is discarded. The timeout applies only if the queue has borrowed a connection, and not if a framework or
  * callback chooses one for each statement.
  */
 const STATEMENT_MS = 15_000
-/**
- * The limit on queued numbers that wait to be confirmed or returned, for each queue. A number that does not fit is
- * found later by the periodic background task, which asks the cluster for unresolved numbers.
- */
-export const QUEUE_MAX = 10_000
 
 interface Job {
   readonly number: Reservation
@@ -185,14 +165,14 @@ export class SettleQueue {
   waitUnlessStalled(
     result: Promise<Settlement>,
     fallback: () => Settlement | undefined = () => undefined,
-    endMs = this.#parts.clock.now() + SETTLE_WAIT_MS,
+    endMs = this.#parts.clock.now() + tuning.settleWaitMs,
   ): Promise<Settlement> {
     const { clock, source } = this.#parts
     return new Promise((resolve) => {
       const look = (): void => {
         const known = fallback()
-        const leaseMs = source.hasWaiters ? 0 : LEASE_MS
-        const stallMs = known === undefined || this.#hasLease ? STALL_MS : leaseMs
+        const leaseMs = source.hasWaiters ? 0 : tuning.leaseMs
+        const stallMs = known === undefined || this.#hasLease ? tuning.stallMs : leaseMs
         const leftMs = Math.min(endMs, (this.#stepSinceMs ?? clock.now()) + stallMs) - clock.now()
         if (leftMs <= 0) return resolve(known ?? 'pending')
         timer = clock.setTimer(look, leftMs)
@@ -207,7 +187,7 @@ export class SettleQueue {
 
   #push(jobs: Job[], job: Omit<Job, 'resolve'>): Promise<Settlement> {
     return new Promise((resolve) => {
-      if (jobs.length >= QUEUE_MAX) return resolve('pending')
+      if (jobs.length >= tuning.queueMax) return resolve('pending')
       jobs.push({ ...job, resolve })
       this.#wake()
     })
@@ -261,7 +241,7 @@ export class SettleQueue {
     }
     const missing: Job[] = []
     const sinceMs = clock.now()
-    for (let count = 0; clock.now() < sinceMs + BATCH_MS; count += 1) {
+    for (let count = 0; clock.now() < sinceMs + tuning.batchMs; count += 1) {
       const hasShare = count < DOUBTS_MAX && clock.now() < sinceMs + DOUBTS_MS
       const isForDoubt = this.#doubts.length > 0 && (hasShare || this.#fromCallers.length === 0)
       if (!isForDoubt && guarded === 0) break
@@ -355,7 +335,7 @@ export class SettleQueue {
         this.#finish(job, 'writeRefused')
         continue
       }
-      if ((isUncommitted || commit?.isReported === false) && this.#jobsToRetry.length < QUEUE_MAX)
+      if ((isUncommitted || commit?.isReported === false) && this.#jobsToRetry.length < tuning.queueMax)
         this.#jobsToRetry.push(job)
       resolve('pending')
     }

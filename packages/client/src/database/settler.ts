@@ -5,8 +5,8 @@ import type { Timer } from '../runtime/clock.ts'
 import { mustBeWritable } from './server.ts'
 import { rowOf } from './settle.ts'
 import type { SettleParts, SettleQueue } from './settle-queue.ts'
+import { tuning } from './tuning.ts'
 
-const ROUND_MS = 2_000
 /**
  * The time limit for the database work in one background round of settling numbers. After it, the round reports that
  * the database does not respond.
@@ -17,20 +17,8 @@ const ROUND_MAX_MS = 60_000
  * lost processes have left unresolved. The round continues after this time.
  */
 const FIRST_ROUND_MS = 2_000
-const HOUR_MS = 3_600_000
-const DAY_MS = 24 * HOUR_MS
-/**
- * The time for which the rows of used numbers are kept before they are deleted. They must be kept, because a cluster
- * that is restored from a backup asks again about the reservations from the time of that backup.
- */
-const ROW_RETENTION_MS = 90 * DAY_MS
 /** The owner name under which the background work settles numbers, as shown in the cluster's lists. */
 const OWNER = 'settler'
-/**
- * The limit on failed attempts to resolve the numbers of one holder in one background round. So many failures suggest
- * that the holder's database transaction is still open, so its remaining numbers wait for the next round.
- */
-const BLOCKED_MAX = 50
 
 type Doubt = ResultOf<'sequence.inDoubt'>['numbers'][number]
 
@@ -56,7 +44,7 @@ export class Settler {
 
   constructor(parts: SettlerParts) {
     this.#parts = parts
-    this.#pruneAtMs = parts.clock.now() + HOUR_MS
+    this.#pruneAtMs = parts.clock.now() + tuning.firstPruneMs
   }
 
   /**
@@ -103,9 +91,9 @@ export class Settler {
     ])
     const [left] = await caller.within(work, 'the database, for numbers in doubt,', limit)
     if (page.settledBeforeMs !== undefined && clock.now() >= this.#pruneAtMs) {
-      this.#pruneAtMs = clock.now() + DAY_MS
+      this.#pruneAtMs = clock.now() + tuning.pruneMs
       await source.background((lease) => table.guard(lease).then(() => mustBeWritable(lease, table.dialect)))
-      await table.prune(source.statements, page.settledBeforeMs - ROW_RETENTION_MS)
+      await table.prune(source.statements, page.settledBeforeMs - tuning.rowRetentionMs)
     }
     return left
   }
@@ -120,7 +108,7 @@ export class Settler {
     const settle = (found: Doubt) => {
       const holder = `${found.session} ${found.owner}`
       return queue.addDoubt(this.#numberOf(found), {
-        isDue: () => (blocked.get(holder) ?? 0) < BLOCKED_MAX,
+        isDue: () => (blocked.get(holder) ?? 0) < tuning.blockedMax,
         onError: (error) => {
           tried.set(found.id, round)
           // Of the errors in settling numbers in doubt, report only the first of each background round to the
@@ -156,7 +144,7 @@ export class Settler {
 
   async #run(): Promise<void> {
     await this.round().catch((error: unknown) => this.#fail(error))
-    if (!this.#isStopped) this.#timer = this.#parts.clock.setTimer(() => void this.#run(), ROUND_MS)
+    if (!this.#isStopped) this.#timer = this.#parts.clock.setTimer(() => void this.#run(), tuning.roundMs)
   }
 
   #fail(error: unknown): void {

@@ -7,12 +7,10 @@ import { type Dialect, isSqlite } from './dialects.ts'
 import { mistake } from './mistakes.ts'
 import { mustBeWritable } from './server.ts'
 import { type Connection, messageOf, select } from './sql.ts'
+import { tuning } from './tuning.ts'
 
 /** The timeout for each response of the cluster during a check of the table for lost rows. */
 const ANSWER = { deadlineMs: 2_000 }
-/** The minimum interval between two reports of a failed table check to the cluster. */
-const FAILURE_MS = 10_000
-const TEXT_BYTES_MAX = 200
 /**
  * The key of the row in `tranca_numbers` that holds the database id. When a client checks that table for lost rows, its
  * counting queries must find a marker row that the client has just inserted. On SQLite, no marker is inserted, because
@@ -71,7 +69,7 @@ export class TableCheck {
 
   /** Reports the error of a failed table check to the cluster, so that `tranca doctor` can show it. */
   reportFailure({ id: database }: CheckedTable, error: unknown): void {
-    if (this.#clock.now() < this.#failedMs + FAILURE_MS) return
+    if (this.#clock.now() < this.#failedMs + tuning.failureReportMs) return
     this.#failedMs = this.#clock.now()
     // Keep only the last part of the error message, because a framework puts the SQL statement before the driver's
     // message.
@@ -196,7 +194,7 @@ export class TableCheck {
 }
 
 function cut(text: string): string {
-  return text.slice(0, new TextEncoder().encodeInto(text, new Uint8Array(TEXT_BYTES_MAX)).read)
+  return text.slice(0, new TextEncoder().encodeInto(text, new Uint8Array(tuning.failureTextBytesMax)).read)
 }
 
 async function countSpans(connection: Connection, dialect: Dialect, task: Task): Promise<number[]> {
