@@ -5,7 +5,7 @@ import { createHash } from 'node:crypto'
 import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join, posix, relative, sep } from 'node:path'
 import { build, transform } from 'esbuild'
-import { home, isMain } from './prepare.mjs'
+import { home } from './prepare.mjs'
 
 const compiled = join(home, 'packages', 'cli', 'dist')
 const out = join(compiled, 'bundle')
@@ -139,4 +139,4 @@ export async function bundleCli() {
   writeFileSync(join(out, 'NOTICES.txt'), notices(Object.keys(metafile.inputs)).join('\n\n---\n\n'))
 }
 
-if (isMain(import.meta)) await bundleCli()
+if (import.meta.main) await bundleCli()

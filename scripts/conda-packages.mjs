@@ -3,7 +3,7 @@
 import { spawnSync } from 'node:child_process'
 import { existsSync, rmSync, writeFileSync } from 'node:fs'
 import { delimiter, join } from 'node:path'
-import { home, isMain, say } from './prepare.mjs'
+import { home, say } from './prepare.mjs'
 
 /** PowerShell runs on .NET, and the tests of the client for .NET take a library from it. */
 const dotnet = { specs: ['dotnet-sdk=10.0.401', 'powershell=7.6.6'], folders: ['lib/dotnet', 'bin'] }
@@ -81,7 +81,7 @@ function install(specs, prefix) {
   return status === 0
 }
 
-if (isMain(import.meta)) {
+if (import.meta.main) {
   const [program] = process.argv.slice(2)
   if (!Object.hasOwn(programs, program)) {
     say(`${program ?? 'no program'}: expected one of ${Object.keys(programs).join(', ')}`)

@@ -5,7 +5,7 @@ import { readFileSync } from 'node:fs'
 import { availableParallelism } from 'node:os'
 import { join } from 'node:path'
 import { parseArgs } from 'node:util'
-import { home, isMain, say } from './prepare.mjs'
+import { home, say } from './prepare.mjs'
 import { prepareQuickly } from './prepare-quickly.mjs'
 import { report, testFile } from './run-test-files.mjs'
 import { matches, testFiles } from './test-files.mjs'
@@ -156,4 +156,4 @@ function refuse(message) {
   return process.exit(2)
 }
 
-if (isMain(import.meta)) process.exitCode = await main()
+if (import.meta.main) process.exitCode = await main()

@@ -9,7 +9,7 @@ import { createHash } from 'node:crypto'
 import { chmodSync, existsSync, mkdirSync, mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { unpackFromConda } from './node-from-conda.mjs'
-import { home, isMain, say } from './prepare.mjs'
+import { home, say } from './prepare.mjs'
 
 /** The version that the packages ship. */
 export const shippedVersion = '26.10.0'
@@ -96,4 +96,4 @@ export function checked(bytes, sum, source) {
   process.exit(1)
 }
 
-if (isMain(import.meta)) console.log(join(await fetchNode(), '../..'))
+if (import.meta.main) console.log(join(await fetchNode(), '../..'))

@@ -2,7 +2,7 @@
 // development dependencies. Run by itself, this prints their folder: node scripts/stacks.mjs [vendure | nextjs]
 import { join } from 'node:path'
 import { provideLockedPackages } from './locked-packages.mjs'
-import { home, isMain, say } from './prepare.mjs'
+import { home, say } from './prepare.mjs'
 
 /** By their folders in packages/client/test. */
 const sets = {
@@ -17,7 +17,7 @@ export function provideStacks(name = 'stacks') {
   return provideLockedPackages(name, join(home, 'packages', 'client', 'test', name), sets[name])
 }
 
-if (isMain(import.meta)) {
+if (import.meta.main) {
   const folder = provideStacks(process.argv[2])
   if (folder === undefined) process.exit(69)
   console.log(folder)

@@ -1,7 +1,7 @@
 // @ts-check
 // .ci/run and npm run release -- --check. Plain Node: it runs before anything is installed.
 import { join } from 'node:path'
-import { checkNode, home, isMain, prepare, say } from '../prepare.mjs'
+import { checkNode, home, prepare, say } from '../prepare.mjs'
 import { Candidate } from './candidate.mjs'
 import { runChecks } from './run.mjs'
 import { inOrder } from './schedule.mjs'
@@ -48,7 +48,6 @@ export function hasPassedAll() {
  * @returns {Promise<number>} the exit code
  */
 async function checkChange(args) {
-  checkNode()
   if (args.length === 0) return start(inOrder(steps))
   if (args[0] === '--help') console.log(usage)
   else if (args[0] === '--checks') for (const { name } of ofEachChange) console.log(name)
@@ -117,4 +116,6 @@ function start(chosen, candidate) {
   })
 }
 
-if (isMain(import.meta)) process.exitCode = await checkChange(process.argv.slice(2))
+// An old Node has no `import.meta.main`, and would end without a check and without an error.
+checkNode()
+if (import.meta.main) process.exitCode = await checkChange(process.argv.slice(2))

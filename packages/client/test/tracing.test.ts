@@ -1,3 +1,4 @@
+// The API stays at 1.9, because the latest SDK accepts no later version.
 import { SpanKind, SpanStatusCode } from '@opentelemetry/api'
 import { BasicTracerProvider, InMemorySpanExporter, SimpleSpanProcessor } from '@opentelemetry/sdk-trace-base'
 import t from 'tap'

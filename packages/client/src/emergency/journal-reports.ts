@@ -47,8 +47,7 @@ export function reportsOf(
       continue
     }
     const period = number.period || periodAt(form.spec, atMs)
-    const known = periods.get(period) ?? { last: value, uses: new Map<string, number>() }
-    periods.set(period, known)
+    const known = periods.getOrInsert(period, { last: value, uses: new Map<string, number>() })
     if (value > known.last) known.last = value
     known.uses.set(value, (known.uses.get(value) ?? 0) + (what === 'number' ? 1 : -1))
   }

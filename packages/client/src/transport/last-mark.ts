@@ -21,8 +21,7 @@ const processes = new WeakMap<Clock, Map<string, LastMark>>()
  * sessions with the same addresses share the object, so a new session can send the mark that a lost session received.
  */
 export function lastMarkOf(clock: Clock, addresses: readonly string[]): LastMark {
-  const clusters = processes.get(clock) ?? new Map<string, LastMark>()
-  processes.set(clock, clusters)
+  const clusters = processes.getOrInsert(clock, new Map<string, LastMark>())
   const key = addresses.toSorted().join()
   const mark = clusters.get(key) ?? { bytes: undefined }
   // Move this cluster's entry to the end of the map, so that the least recently used entry is evicted first.

@@ -34,8 +34,7 @@ const joinable = new WeakMap<ConnectSettings, Map<string, SharedLink>>()
  * @returns a function that ends the call. The connection is closed when its last call ends.
  */
 export function joinLink(settings: ConnectSettings, address: string, call: Call): () => void {
-  const links = joinable.get(settings) ?? new Map<string, SharedLink>()
-  joinable.set(settings, links)
+  const links = joinable.getOrInsert(settings, new Map<string, SharedLink>())
   const known = links.get(address)
   const shared = known?.calls.size && known.link.welcome === undefined ? known : dial(settings, address)
   links.set(address, shared)

@@ -175,8 +175,7 @@ function checkSequenceFormats(parts: readonly BundlePart[]): Refusal | undefined
   const specs = new Map<string, SequenceSpec>()
   for (const [at, part] of parts.entries()) {
     if (!('spec' in part) || part.spec === undefined) continue
-    const first = specs.get(part.name) ?? part.spec
-    specs.set(part.name, first)
+    const first = specs.getOrInsert(part.name, part.spec)
     const bad = checkSameForm(first, part.spec)
     if (bad !== undefined) return refusalOfPart(bad, at)
   }

@@ -105,8 +105,12 @@ export class FloorFinder {
     const key = scopeKey(scope)
     this.#series?.checkUnmixed(key, series, line)
     const magnitude = magnitudeOf(value)
-    const counter = this.#counters.get(key) ?? { scope, smallest: magnitude, largest: value, documents: [] }
-    this.#counters.set(key, counter)
+    const counter = this.#counters.getOrInsert(key, {
+      scope,
+      smallest: magnitude,
+      largest: value,
+      documents: [],
+    })
     if (magnitude < counter.smallest) counter.smallest = magnitude
     if (magnitude > magnitudeOf(counter.largest)) counter.largest = value
     if (meanings[taxStatusOf(document, line).state].isDocument) {

@@ -21,8 +21,7 @@ type Batch = [string, Buffer | null][]
 export function diskStores(disk: Disk): Stores {
   return {
     async open(path, { create }) {
-      const locks = opened.get(disk) ?? new Set()
-      opened.set(disk, locks)
+      const locks = opened.getOrInsert(disk, new Set())
       if (locks.has(path)) throw new StorageError('LOCKED', `${path} is in use already`)
       locks.add(path)
       try {

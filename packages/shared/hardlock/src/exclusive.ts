@@ -73,7 +73,7 @@ function take(name: string): Promise<Server> {
   const server = createServer((socket) => socket.destroy())
   return new Promise((resolve, reject) => {
     server.once('error', reject)
-    // Whole, because versions of Node differ in how they fill a shorter one.
+    // The name fills the whole socket address, so that it does not depend on how Node pads a shorter name.
     const path = process.platform === 'linux' ? `\0${name.padEnd(NAME_SIZE, '=')}` : PIPES + name
     server.listen(path, () => resolve(server.unref()))
   })

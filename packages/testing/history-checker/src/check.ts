@@ -74,9 +74,7 @@ function byObject(operations: readonly Operation[]): Map<string, Timed[]> {
           ? Number(operation.returnNs - (firstNs ?? 0n))
           : Number.POSITIVE_INFINITY,
     }
-    const list = objects.get(object)
-    if (list === undefined) objects.set(object, [timed])
-    else list.push(timed)
+    objects.getOrInsert(object, []).push(timed)
   }
   return objects
 }

@@ -264,12 +264,9 @@ class Search<State, Action> {
   }
 
   #kindNow(position: number): string {
-    let kind = this.#kinds.get(position)
-    if (kind === undefined) {
-      kind = this.#model.kind(this.#steps[position]!.action, this.#nowNs)
-      this.#kinds.set(position, kind)
-    }
-    return kind
+    return this.#kinds.getOrInsertComputed(position, () =>
+      this.#model.kind(this.#steps[position]!.action, this.#nowNs),
+    )
   }
 
   #count(): void {

@@ -1,3 +1,4 @@
+// This is TypeScript 6, because version 7 has no stable API.
 import ts from 'typescript'
 
 /** One source file as JavaScript, as the project's build would give it. @throws on a syntax error */

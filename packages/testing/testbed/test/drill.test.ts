@@ -151,7 +151,7 @@ const readFast = (owner: string): AnyRequest => {
 const value = (number: number): string => String(number).padStart(10, '0')
 const counters = (fast: number, gapless: number, free: number[] = []) =>
   clusterState({
-    licenses: licenseState().licenses,
+    licenses: licenseState().licenses!,
     sequences: [
       sequenceState({ name: FAST, scope: { ...SCOPE, period: '' }, spec: specs[FAST], last: value(fast) }),
       sequenceState({
@@ -255,7 +255,7 @@ await t.test('an effect that is gone is a lost request', async (t) => {
   back.ok(back.clients[0]!, [20, 21], lockOf('u1', lockName(1)), { token: 4, counts: [1] })
   t.match(findingsOf(back, counters(2, 1)), [/token 4 was given to c1.*had token 7/])
   const grants = [{ grant: 7, product: 4_000, session: 1, owner: 'u1' }]
-  const { licenses } = licenseState({ grants })
+  const licenses = licenseState({ grants }).licenses!
   t.match(findingsOf(story(), { ...counters(2, 1), licenses }), [/grant 7 .*was given back/])
 })
 

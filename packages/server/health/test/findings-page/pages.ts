@@ -135,5 +135,4 @@ export const findingPages = ([0, 1] as const).map((column) => {
   return { path: fileURLToPath(new URL(file, folder)), text: `${parts.join('\n\n')}\n` }
 })
 
-if (process.argv[1] === fileURLToPath(import.meta.url))
-  for (const { path, text } of findingPages) writeFileSync(path, text)
+if (import.meta.main) for (const { path, text } of findingPages) writeFileSync(path, text)

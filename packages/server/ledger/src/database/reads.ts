@@ -206,8 +206,7 @@ function mergeRanges(ranges: Listed[]): Listed[] {
   ranges.sort((a, b) => byCodeUnits(a.counter.key, b.counter.key) || byCodeUnits(a.from, b.from))
   const sets = new Map<Counter, Ranges>()
   for (const range of ranges) {
-    const set = sets.get(range.counter) ?? new Ranges(range.counter.sequence.spec.digits)
-    sets.set(range.counter, set)
+    const set = sets.getOrInsertComputed(range.counter, () => new Ranges(range.counter.sequence.spec.digits))
     set.add(range)
   }
   return [...sets].flatMap(([counter, { list }]) =>

@@ -96,9 +96,7 @@ export class WaitQueue implements PoolQueue {
     rank.count += 1
     this.size += 1
     if (place.key === undefined) return
-    const same = this.#byKey.get(place.key)
-    if (same === undefined) this.#byKey.set(place.key, [place])
-    else same.push(place)
+    this.#byKey.getOrInsert(place.key, []).push(place)
   }
 
   remove(place: PoolQueueEntry): void {

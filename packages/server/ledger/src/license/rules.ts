@@ -226,9 +226,7 @@ export function overMax(bounds: readonly CountedRule[], need: number): LicenseRu
 }
 
 function add(map: Map<string, CountedRule[]>, value: string, bound: CountedRule): void {
-  const list = map.get(value)
-  if (list === undefined) map.set(value, [bound])
-  else list.push(bound)
+  map.getOrInsert(value, []).push(bound)
 }
 
 function push(found: CountedRule[], bounds: readonly CountedRule[] | undefined): void {

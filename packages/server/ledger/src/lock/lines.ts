@@ -29,8 +29,7 @@ export function mergeLines(lines: readonly LockLine[]): Merged {
   const wanted: LockLine[] = []
   const known = new Map<string, number>()
   const places = lines.map((line) => {
-    const place = known.get(line.name) ?? wanted.length
-    known.set(line.name, place)
+    const place = known.getOrInsert(line.name, wanted.length)
     if (place === wanted.length || line.mode === 'exclusive') wanted[place] = line
     return place
   })

@@ -106,11 +106,10 @@ export class Effects {
   add(outcome: Outcome, reason: Reason, holder: UnitHolder, units: number): Affected {
     const { installation } = holder.session
     const key = groupKey(outcome, reason, holder)
-    let group = this.groups.get(key)
-    if (group === undefined) {
-      group = new Affected({ outcome, installation, ...reason }, this.#namesMax)
-      this.groups.set(key, group)
-    }
+    const group = this.groups.getOrInsertComputed(
+      key,
+      () => new Affected({ outcome, installation, ...reason }, this.#namesMax),
+    )
     group.hit(holder, units)
     return group
   }

@@ -29,8 +29,7 @@ export class Reserves {
     const own = pool.rules?.match(subject).filter(isReserve) ?? []
     const bound = own.find((each) => each.used <= each.rule.amount! && !this.#contested.has(each))
     if (bound === undefined) return false
-    const all = this.#totals.get(pool) ?? this.#sum(pool.rules!.bounds.filter(isReserve))
-    this.#totals.set(pool, all)
+    const all = this.#totals.getOrInsertComputed(pool, () => this.#sum(pool.rules!.bounds.filter(isReserve)))
     const { units, unfilled } = this.#sum(own)
     const ifAllSignOut = bound.used + all.units - units
     const ifOthersStay = real.pool.used + all.unfilled - unfilled

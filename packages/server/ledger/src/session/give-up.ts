@@ -121,8 +121,7 @@ function releaseSomeHoldings(
   { delayMs, reason }: Omit<Ending, 'waits'>,
   max: number,
 ): number {
-  const holdings = remainingHoldings.get(session) ?? holdingsOf(session).reverse()
-  remainingHoldings.set(session, holdings)
+  const holdings = remainingHoldings.getOrInsertComputed(session, () => holdingsOf(session).reverse())
   let count = 0
   while (count < max && holdings.length > 0) {
     const holding = holdings.pop()!

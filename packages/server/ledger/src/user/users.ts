@@ -70,8 +70,10 @@ export class Users {
    */
   set(name: string, role: UserRole, password: string): void {
     const { wallMs, rows } = this.core
-    const user = this.table.get(name) ?? new User(name, { role, password, passwordMs: wallMs })
-    this.table.set(name, user)
+    const user = this.table.getOrInsertComputed(
+      name,
+      () => new User(name, { role, password, passwordMs: wallMs }),
+    )
     user.role = role
     if (password !== '') {
       user.password = password

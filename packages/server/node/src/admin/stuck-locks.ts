@@ -98,8 +98,7 @@ export class StuckLocks implements Part {
     const holdersIn = new Map<string, Set<string>>()
     const locks: StuckLock[] = []
     for (const one of stuck.sort(byUrgency)) {
-      const holders = holdersIn.get(one.lock.namespace) ?? new Set<string>()
-      holdersIn.set(one.lock.namespace, holders)
+      const holders = holdersIn.getOrInsert(one.lock.namespace, new Set<string>())
       const holder = holderKey(one.lock)
       if (holders.size < namedMax) holders.add(holder)
       if (holders.has(holder)) locks.push(viewOf(one, nowMs))

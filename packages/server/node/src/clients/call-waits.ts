@@ -18,10 +18,8 @@ export class CallWaits {
 
   add(session: number, waitingId: number, connection: Connection, asked: WaitingRequest): void {
     const key = `${session}/${waitingId}`
-    const callers = this.#waitingCalls.get(key) ?? new Map<Connection, WaitingRequest[]>()
-    this.#waitingCalls.set(key, callers)
-    const known = callers.get(connection) ?? []
-    callers.set(connection, known)
+    const callers = this.#waitingCalls.getOrInsert(key, new Map<Connection, WaitingRequest[]>())
+    const known = callers.getOrInsert(connection, [])
     known.push(asked)
     // If one connection has repeated the same call more often than the limit allows, drop the oldest request. The
     // caller has already given up on that request.

@@ -165,11 +165,9 @@ export class Parts {
 
   /** Returns the components that implement the given hook. */
   with<H extends Hook>(hook: H): readonly (Part & Required<Pick<Part, H>>)[] {
-    let found = this.#by.get(hook)
-    if (found === undefined) {
-      found = this.#all.filter((part) => part[hook] !== undefined)
-      this.#by.set(hook, found)
-    }
+    const found = this.#by.getOrInsertComputed(hook, () =>
+      this.#all.filter((part) => part[hook] !== undefined),
+    )
     return found as readonly (Part & Required<Pick<Part, H>>)[]
   }
 

@@ -16,7 +16,7 @@ export function goldenText(): string {
   return `${JSON.stringify(makeGolden(), null, 1)}\n`
 }
 
-if (process.argv[1] === fileURLToPath(import.meta.url)) {
+if (import.meta.main) {
   if (process.argv[2] === 'docs') writeFileSync(pagePath, renderPage(readFileSync(pagePath, 'utf8')))
   else if (process.argv[2] === 'golden') writeFileSync(goldenPath, goldenText())
   else if (process.argv[2] === 'released') {

@@ -76,8 +76,7 @@ export class Model {
   }
 
   confirmed(handle: Call): string | undefined {
-    const first = this.#confirmed.get(handle.value) ?? handle
-    this.#confirmed.set(handle.value, first)
+    const first = this.#confirmed.getOrInsert(handle.value, handle)
     return first === handle ? undefined : `the number ${handle.value} was confirmed twice`
   }
 

@@ -38,9 +38,7 @@ export function auditFast(evidence: NumberEvidence): NumberVerdicts {
       // Clients can also call `sequence.next` for gapless sequences. The audit of gapless numbers checks these.
       if (!known.has(key)) forgotten.add(key)
       if (!after.has(key)) continue
-      const list = issued.get(key)
-      if (list === undefined) issued.set(key, [call])
-      else list.push(call)
+      issued.getOrInsert(key, []).push(call)
     } else if (call.outcome.status !== 'refused') {
       const key = sequenceKey(name, scope)
       lost.set(key, (lost.get(key) ?? 0) + count)

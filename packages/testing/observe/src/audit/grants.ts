@@ -73,11 +73,7 @@ function auditConsumers(
 
 /** Adds to the count of this key, or subtracts from it, and returns the new count. */
 function count<K, E>(counts: Map<K, Map<E, number>>, key: K, each: E, comes: boolean): Map<E, number> {
-  let mine = counts.get(key)
-  if (mine === undefined) {
-    mine = new Map()
-    counts.set(key, mine)
-  }
+  const mine = counts.getOrInsert(key, new Map())
   const now = (mine.get(each) ?? 0) + (comes ? 1 : -1)
   if (now === 0) mine.delete(each)
   else mine.set(each, now)

@@ -123,15 +123,6 @@ export function holdingsOf(calls: readonly Call[]): Holdings {
 }
 
 function walkOf(walks: Map<Client, Map<string, Walk>>, call: Call): Walk {
-  let owners = walks.get(call.client)
-  if (owners === undefined) {
-    owners = new Map()
-    walks.set(call.client, owners)
-  }
-  let walk = owners.get(call.request.owner)
-  if (walk === undefined) {
-    walk = new Walk()
-    owners.set(call.request.owner, walk)
-  }
-  return walk
+  const owners = walks.getOrInsertComputed(call.client, () => new Map())
+  return owners.getOrInsertComputed(call.request.owner, () => new Walk())
 }

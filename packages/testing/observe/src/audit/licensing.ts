@@ -53,12 +53,7 @@ export function licensingOf(calls: readonly Call[]): Licensing {
   let unseen = 0
 
   const heldBy = (client: Client): Map<number, License> => {
-    let mine = held.get(client)
-    if (mine === undefined) {
-      mine = new Map()
-      held.set(client, mine)
-    }
-    return mine
+    return held.getOrInsert(client, new Map())
   }
   const end = (license: License, toMs: number): void => {
     heldBy(license.by.client).delete(license.grant)
@@ -118,11 +113,7 @@ export function licensingOf(calls: readonly Call[]): Licensing {
         const lease = heldBy(client).get(request.grant)
         if (lease === undefined) break
         if (isGone(call)) lost.push(call)
-        let mine = hands.get(lease)
-        if (mine === undefined) {
-          mine = new Map()
-          hands.set(lease, mine)
-        }
+        const mine = hands.getOrInsert(lease, new Map())
         const { holder } = request
         const before = mine.get(holder)
         if (request.op === 'license.leaseGive') {

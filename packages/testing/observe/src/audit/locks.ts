@@ -24,9 +24,7 @@ function auditExclusion(rule: Rule, thing: string, holdings: readonly Holding[])
   const findings = new Findings(rule)
   const byName = new Map<string, Holding[]>()
   for (const holding of holdings) {
-    const list = byName.get(holding.name)
-    if (list === undefined) byName.set(holding.name, [holding])
-    else list.push(holding)
+    byName.getOrInsert(holding.name, []).push(holding)
   }
   for (const [name, list] of byName) {
     list.sort((a, b) => a.fromMs - b.fromMs)

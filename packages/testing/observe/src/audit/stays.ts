@@ -36,17 +36,8 @@ class Holders {
   readonly #clients = new Map<Client, Map<string, Map<string, Stay>>>()
 
   of(client: Client, owner: string): Map<string, Stay> {
-    let owners = this.#clients.get(client)
-    if (owners === undefined) {
-      owners = new Map()
-      this.#clients.set(client, owners)
-    }
-    let mine = owners.get(owner)
-    if (mine === undefined) {
-      mine = new Map()
-      owners.set(owner, mine)
-    }
-    return mine
+    const owners = this.#clients.getOrInsert(client, new Map())
+    return owners.getOrInsert(owner, new Map())
   }
 
   endAll(): void {
@@ -75,19 +66,12 @@ export function booksOf(
   /** Numbers in doubt. They belong to nobody, so the end of a session does not change them. */
   const departed = new Map<string, Stay>()
   const bookOf = (key: string): Book => {
-    let book = books.get(key)
-    if (book === undefined) {
-      book = newBook()
-      books.set(key, book)
-    }
-    return book
+    return books.getOrInsertComputed(key, () => newBook())
   }
   const issue = (key: string, stay: Stay, seed: string | undefined): void => {
     const book = bookOf(key)
     if (seed !== undefined) book.seeds.add(seed)
-    const list = book.stays.get(stay.value)
-    if (list === undefined) book.stays.set(stay.value, [stay])
-    else list.push(stay)
+    book.stays.getOrInsert(stay.value, []).push(stay)
   }
 
   for (const call of calls) {

@@ -27,11 +27,7 @@ export function latencies(calls: readonly Call[]): Latency[] {
   for (const call of calls) {
     if (call.outcome.status !== 'ok' && call.outcome.status !== 'refused') continue
     const kind = kindOf(call.request)
-    let entry = byKind.get(kind)
-    if (entry === undefined) {
-      entry = { times: new Histogram(), refused: 0 }
-      byKind.set(kind, entry)
-    }
+    const entry = byKind.getOrInsertComputed(kind, () => ({ times: new Histogram(), refused: 0 }))
     entry.times.record(call.returnMs - call.callMs)
     if (call.outcome.status === 'refused') entry.refused++
   }

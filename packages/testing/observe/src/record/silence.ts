@@ -27,9 +27,7 @@ export function longestSilences(
     const kind = kindOf(call.request)
     if (isWaitingKind(kind)) continue
     if (call.returnMs < window.fromMs || call.callMs > window.toMs) continue
-    const list = byKind.get(kind)
-    if (list === undefined) byKind.set(kind, [call])
-    else list.push(call)
+    byKind.getOrInsert(kind, []).push(call)
     byKind.get('all')?.push(call)
   }
   const silences: Silence[] = []

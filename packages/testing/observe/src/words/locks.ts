@@ -213,11 +213,6 @@ export class LockHistory {
 
   #handsOf({ session, user }: SeenCall): Hands {
     const owner = ownerOf(session, user)
-    let hands = this.#hands.get(owner)
-    if (hands === undefined) {
-      hands = { session, user, holds: new Map() }
-      this.#hands.set(owner, hands)
-    }
-    return hands
+    return this.#hands.getOrInsertComputed(owner, () => ({ session, user, holds: new Map() }))
   }
 }

@@ -34,9 +34,7 @@ export function seenIn({ calls, clients }: History): Seen {
   const lives = new Map<string, number>()
   const lifeOf = ({ name, session, openedMs }: Client): number => {
     const life = `${name} ${session} ${openedMs}`
-    const number = lives.get(life) ?? lives.size + 1
-    lives.set(life, number)
-    return number
+    return lives.getOrInsert(life, lives.size + 1)
   }
   return {
     calls: calls.map(({ client, request, callMs, returnMs, outcome }) => ({

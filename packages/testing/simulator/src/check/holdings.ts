@@ -26,8 +26,7 @@ export class Holdings implements Checker {
       const [thing, what] = kind.split('.')
       if (thing !== 'lock' && thing !== 'semaphore' && thing !== 'code') continue
       const key = `${thing} ${namespace} ${name}`
-      const holders = this.#held.get(key) ?? new Set()
-      this.#held.set(key, holders)
+      const holders = this.#held.getOrInsert(key, new Set())
       const holder = `${session} ${owner}`
       if (thing === 'code') this.#code(`entry ${index}: code ${name}`, what, holders, holder)
       else touched.set(key, one.event)

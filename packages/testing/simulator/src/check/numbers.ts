@@ -63,8 +63,7 @@ export class Numbers implements Checker {
     const [from = 0, to = from] = value.split('..').map(Number)
     const fates = this.#of(namespace, name)
     const free = this.#free.get(fates)!
-    const rollbacks = this.#rollbacks.get(fates) ?? new Map<number, number>()
-    this.#rollbacks.set(fates, rollbacks)
+    const rollbacks = this.#rollbacks.getOrInsert(fates, new Map<number, number>())
     if (kind === 'sequence.returned') rollbacks.set(from, (rollbacks.get(from) ?? 0) + 1)
     if (kind === 'sequence.confirmed' || kind === 'sequence.gap') {
       for (const number of rollbacks.keys()) if (from <= number && number <= to) rollbacks.delete(number)

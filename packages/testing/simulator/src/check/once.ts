@@ -51,8 +51,7 @@ export class Once implements Checker {
 
   /** The ledger's number of the request with this key; undefined: it has none, and may be done twice. */
   #idOf(session: number, request: string): number | undefined {
-    const keyed = this.#keyed.get(session) ?? { count: 0, ids: new Map<string, number>() }
-    this.#keyed.set(session, keyed)
+    const keyed = this.#keyed.getOrInsert(session, { count: 0, ids: new Map<string, number>() })
     const known = keyed.ids.get(request)
     if (known !== undefined) return known
     keyed.count += 1
@@ -112,11 +111,6 @@ export class Once implements Checker {
   }
 
   #of(session: number): Map<number, Request> {
-    let requests = this.#sessions.get(session)
-    if (requests === undefined) {
-      requests = new Map()
-      this.#sessions.set(session, requests)
-    }
-    return requests
+    return this.#sessions.getOrInsertComputed(session, () => new Map())
   }
 }

@@ -11,8 +11,7 @@ export class Counters {
   /** Reads the counters of a work. Returns the function that writes them, which returns a complaint if an update is lost. */
   read(work: Work): () => string | undefined {
     const counters = work.names.map((name) => {
-      const writers = this.#writers.get(name) ?? []
-      this.#writers.set(name, writers)
+      const writers = this.#writers.getOrInsert(name, [])
       return { name, writers, value: writers.length }
     })
     return () => {

@@ -67,9 +67,7 @@ export class Site {
 
   programOf(client: DriverName): Promise<Program> {
     const workshop = { folder: this.directory, signal: this.signal, build: this.cluster.build }
-    const program = this.#programs.get(client) ?? drivers[client](workshop)
-    this.#programs.set(client, program)
-    return program
+    return this.#programs.getOrInsertComputed(client, () => drivers[client](workshop))
   }
 
   async close(): Promise<void> {
