@@ -19,7 +19,7 @@ export function mustBeNew(
 
 /** The text of a file; certificates and keys come in the form that OpenSSL reads. @throws CliError `USAGE` */
 export function readGiven(what: string, file: string): string {
-  return given(what, () => tidyPem(readText(file, { comments: true })))
+  return given(what, () => tidyPem(readText(file)))
 }
 
 /** Puts the option or setting that named a file before the reader's refusal. @throws CliError `USAGE` */

@@ -66,7 +66,7 @@ await t.test('no part of a rule is dropped', async (t) => {
   )
 })
 
-await t.test('rules in their short forms, in Windows-1252, and as PowerShell saves them', async (t) => {
+await t.test('rules in their short forms, and as PowerShell saves them', async (t) => {
   const idle = { kind: 'idle', product: 0, subject: { type: 'all', value: '' }, ms: 5 }
   for (const more of [
     '',
@@ -80,21 +80,26 @@ await t.test('rules in their short forms, in Windows-1252, and as PowerShell sav
   }
   const rules = [{ kind: 'exclude', product: 10, subject: { type: 'user', value: 'joão' } }]
   const printed = { version: 3, rules, usageDays: 30 }
-  t.strictSame(readRules(saved(JSON.stringify(rules), 'latin1')), { rules })
+  t.strictSame(readRules(saved(JSON.stringify(rules))), { rules })
+  t.match(
+    await refusal('license', 'rules', '--set', saved(JSON.stringify(rules), 'latin1')),
+    /^tranca: --set: f:1: this is not UTF-8 text/,
+  )
   t.strictSame(readRules(saved(`\ufeff${JSON.stringify(printed, null, 2)}\r\n`, 'utf16le')), printed)
 })
 
 await t.test('a configuration names the same data directory in each encoding', async (t) => {
   const text = `${config}data: dados de produção\n`
   const right = join(folder, 'dados de produção')
-  for (const encoding of ['utf8', 'latin1', 'utf16le'] as const) {
-    t.equal(loadConfig(saved(text, encoding)).data, right, encoding)
+  for (const encoding of ['utf8', 'utf16le'] as const) {
+    t.equal(loadConfig(saved(`\ufeff${text}`, encoding)).data, right, encoding)
   }
+  t.throws(() => loadConfig(saved(text, 'latin1')), /:4: this is not UTF-8 text/)
   const former = join(folder, Buffer.from('dados de produção', 'latin1').toString())
   for (const data of [former, right]) {
     mkdirSync(data)
     writeFileSync(join(data, 'superblock'), '')
-    t.equal(loadConfig(saved(text, 'latin1')).data, data, 'the data of an earlier release is found')
+    t.equal(loadConfig(saved(text)).data, data, 'the data of an earlier release is found')
   }
 })
 

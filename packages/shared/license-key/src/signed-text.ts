@@ -47,7 +47,8 @@ export function checkSigned<B>(checkBody: Check<B>): Check<Signed<B>> {
 
 /**
  * Reads a text that `readable` has written, without checking the signature. Changes that happen during transport are
- * ignored: UTF-16, white space outside of texts, and the `>` of a quoted mail. Any other change is an error.
+ * ignored: UTF-16 with a byte order mark, white space outside of texts, and the `>` of a quoted mail. Any other change
+ * is an error.
  */
 export function parseSigned<S>(content: string | Uint8Array, check: Check<S>): ParsedSigned<S> {
   const text = decode(content)
@@ -86,8 +87,9 @@ function decode(content: string | Uint8Array): string | TextRefusal {
         ? content
         : new TextDecoder(encodingOf(content), { fatal: true }).decode(content)
   } catch {
-    return refuse('damaged', 'file', 'bytes that are no UTF-8', 'UTF-8')
+    return notUtf8()
   }
+  if (text.includes('\0')) return notUtf8()
   // No text in a key contains a line end, so nothing next to one was signed. `\s` includes the byte order mark.
   const lines = text.split(/\r\n|\n|\r/)
   return lines
@@ -95,13 +97,14 @@ function decode(content: string | Uint8Array): string | TextRefusal {
     .join('\n')
 }
 
-/**
- * For the client library, which has no dependency on the programs' reader of saved files. A signed text begins with a
- * byte order mark or with ASCII, so two bytes decide.
- */
+function notUtf8(): TextRefusal {
+  return refuse('damaged', 'file', 'bytes that are no UTF-8', 'UTF-8')
+}
+
+/** The package has no dependencies, because the client library has none. So it reads the byte order mark itself. */
 function encodingOf([first, second]: Uint8Array): string {
-  if (second === 0 || (first === 0xff && second === 0xfe)) return 'utf-16le'
-  return first === 0 || (first === 0xfe && second === 0xff) ? 'utf-16be' : 'utf-8'
+  if (first === 0xff && second === 0xfe) return 'utf-16le'
+  return first === 0xfe && second === 0xff ? 'utf-16be' : 'utf-8'
 }
 
 function formatOf(value: unknown): unknown {

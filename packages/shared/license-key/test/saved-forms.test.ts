@@ -32,7 +32,7 @@ await t.test('a key that went through a mail or an editor reads like the clean o
     (form) => form,
     (form) => Buffer.from(`\ufeff${form}`),
     (form) => Buffer.from(`\ufeff${form}`, 'utf16le'),
-    (form) => Buffer.from(form, 'utf16le').swap16(),
+    (form) => Buffer.from(`\ufeff${form}`, 'utf16le').swap16(),
   )
   const same = fc.property(layout, margin, end, encode, (form, before, after, bytesOf) => {
     const lines = ['', ...form.split('\n')].map((line) => before + line)
@@ -40,6 +40,11 @@ await t.test('a key that went through a mail or an editor reads like the clean o
   })
   await t.resolves(fc.assert(same, { seed: 1, numRuns: 200 }))
   t.equal(read(text.replace('Irmãos  São', 'Irmãos São')), 'damaged', 'spaces inside a text are signed')
+})
+
+await t.test('a key in another encoding is refused with the encoding that it needs', async (t) => {
+  for (const encoding of ['latin1', 'utf16le'] as const)
+    t.match(parseKeyFile(Buffer.from(text, encoding)), { cause: 'damaged', detail: { expected: /^UTF-8$/ } })
 })
 
 await t.test('lines that are lost, repeated, moved or replaced never give another key', async (t) => {

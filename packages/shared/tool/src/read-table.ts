@@ -1,5 +1,4 @@
 import { parseRows } from './csv.ts'
-import { decodeSaved, TABLE_LIMITS } from './saved/text.ts'
 import { catalog, SentenceError } from './sentences.ts'
 
 /** One line of a table below its titles. A column that the table does not have is ''. */
@@ -164,11 +163,6 @@ export function plainTitle(cell: string): string {
 
 /** Spreadsheets mark a text that looks like a number or a formula with an apostrophe; so does `formatCsv`. */
 export const asTyped = (cell: string): string => cell.trim().replace(/^'(?=[=+\-@'\d])/, '')
-
-/** The text of a table whose file has no name. @throws FileError */
-export function decodeText(bytes: Uint8Array): string {
-  return decodeSaved(bytes, '', TABLE_LIMITS)
-}
 
 /**
  * The lines of a list that may have no titles. Its separator is the one that most lines have first.

@@ -117,7 +117,11 @@ await t.test('a workbook that would lose a value is refused', async (t) => {
 await t.test("Excel's XML format of 2003 is read like any workbook", async (t) => {
   const one = workbook2003({ Notas: sales2003 })
   for (const encoding of ['utf8', 'latin1', 'utf16le'] as const)
-    t.equal(await read(Buffer.from(one, encoding)), '007,8,10', encoding)
+    t.equal(
+      await read(Buffer.from(encoding === 'utf16le' ? `\uFEFF${one}` : one, encoding)),
+      '007,8,10',
+      encoding,
+    )
   const lines: number[] = []
   for await (const rows of listOf({ one }).read())
     lines.push(...rows.filter(({ number }) => number).map(({ line }) => line))

@@ -130,7 +130,7 @@ await t.test('an output that is cut, or is none, is refused with its cause', asy
 })
 
 await t.test('no row depends on where the pieces of a long input end', async (t) => {
-  const numbers = Array.from({ length: 900 }, (_, at) => at)
+  const numbers = Array.from({ length: 9_000 }, (_, at) => at)
   for (const end of ['\n', '\r\n', '\r']) {
     const text = ['note;branch;number', ...numbers.map((n) => `"a${end}ç";São;${n}`), ''].join(end)
     const wide = Buffer.from(`\uFEFF${text}`, 'utf16le')
@@ -141,6 +141,36 @@ await t.test('no row depends on where the pieces of a long input end', async (t)
       )
     }
   }
+})
+
+await t.test('one encoding holds for all pieces of a long input', async (t) => {
+  const numbers = Array.from({ length: 9_000 }, (_, at) => at + 1)
+  const rule = '─'.repeat(3_000)
+  const box = (count: number) =>
+    [
+      `┌────────┬${rule}┐`,
+      '│ number │ note │',
+      `├────────┼${rule}┤`,
+      ...numbers.slice(0, count).map((n) => `│ ${String(n).padEnd(6)} │ abcd │`),
+      `└────────┴${rule}┘`,
+      '',
+    ].join('\r\n')
+  for (const count of [300, 1_400, 9_000]) {
+    const { rows } = await read(Buffer.from(`\uFEFF${box(count)}`, 'utf16le'), { size: 4_099 })
+    t.equal(rows.length, count, 'sqlite3 -box, saved by PowerShell')
+  }
+  const plain = numbers.map((n) => `branch01;${n}\n`).join('')
+  const branchesOf = async (bytes: Buffer) =>
+    new Set((await read(bytes, { size: 4_099 })).rows.map((row) => row.split('/')[0]))
+  for (const encoding of ['utf8', 'latin1'] as const) {
+    const bytes = Buffer.from(`branch;number\n${plain}saída;1\n${plain}IRMÃ´S;2\n`, encoding)
+    t.strictSame([...(await branchesOf(bytes))], ['branch01', 'saída', 'IRMÃ´S'], encoding)
+  }
+  const mixed = Buffer.concat([
+    Buffer.from(`branch;number\nSão;1\n${plain}`),
+    Buffer.from('São;2\n', 'latin1'),
+  ])
+  await t.rejects(branchesOf(mixed), /:9003: this is not UTF-8 text/)
 })
 
 await t.test('a line or a table with too many cells is refused before it is parsed', async (t) => {

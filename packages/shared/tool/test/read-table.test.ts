@@ -1,5 +1,8 @@
 import t from 'tap'
-import { decodeText, readTable } from '../src/read-table.ts'
+import { readTable } from '../src/read-table.ts'
+import { readUpload, TABLE_LIMITS } from '../src/saved/text.ts'
+
+const decodeText = (bytes: Uint8Array) => readUpload(new File([Uint8Array.from(bytes)], 'f'), TABLE_LIMITS)
 
 const titles = { name: ['name', 'nome'], last: ['last', 'ultimo'], branch: ['branch', 'filial'] } as const
 const read = (text: string) =>
@@ -16,10 +19,10 @@ t.test('tables as spreadsheets and ERPs save them', async (t) => {
     [6, 'nf', '77', '0102'],
   ]
   t.same(read(excel), wanted, 'semicolons, a mark, lines above the titles, empty lines, accents')
-  t.same(read(decodeText(Buffer.from(excel.slice(1), 'latin1'))), wanted, 'Windows-1252')
+  t.same(read(await decodeText(Buffer.from(excel.slice(1), 'latin1'))), wanted, 'Windows-1252')
   const utf16 = Buffer.concat([Buffer.from([0xff, 0xfe]), Buffer.from(excel.slice(1), 'utf16le')])
-  t.same(read(decodeText(utf16)), wanted, 'UTF-16')
-  t.same(read(decodeText(Buffer.from(utf16).swap16())), wanted, 'UTF-16, the other way round')
+  t.same(read(await decodeText(utf16)), wanted, 'UTF-16')
+  t.same(read(await decodeText(Buffer.from(utf16).swap16())), wanted, 'UTF-16, the other way round')
   t.same(read(excel.replaceAll('\r\n', '\r')), wanted, 'ends of lines of an old Macintosh')
   t.same(read('sep=;\nname;last\nnf;12\n'), [[3, 'nf', '12', '']])
   t.same(read('last\tname\n\'0012\t"two\nlines"\n7\tb'), [

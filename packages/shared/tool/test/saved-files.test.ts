@@ -42,16 +42,17 @@ const beyondLatin1: Record<string, string> = {
 const encodings: Record<string, (text: string) => Buffer> = {
   'UTF-8': (text) => Buffer.from(text),
   'UTF-8 with a mark': (text) => Buffer.from(`\ufeff${text}`),
-  'UTF-16LE': (text) => utf16(text),
   'UTF-16LE with a mark': (text) => utf16(`\ufeff${text}`),
-  'UTF-16BE': (text) => utf16(text).swap16(),
   'UTF-16BE with a mark': (text) => utf16(`\ufeff${text}`).swap16(),
+}
+const tableEncodings: typeof encodings = {
+  ...encodings,
   'Windows-1252': (text) => latin1(text.replace(/[€“”–’]/g, (sign) => beyondLatin1[sign]!)),
 }
 
 /** The text in each encoding, with each kind of line end, and with or without empty lines around it. */
-function* forms(text: string, random: Random): Generator<readonly [string, Buffer]> {
-  for (const [name, encode] of Object.entries(encodings)) {
+function* forms(text: string, random: Random, all = encodings): Generator<readonly [string, Buffer]> {
+  for (const [name, encode] of Object.entries(all)) {
     const end = random.pick(['\n', '\r\n', '\r'])
     const padded = random.pick(['', '\n']) + text.replace(/\n$/, '') + random.pick(['', '\n', '\n\n'])
     yield [`${name}: ${JSON.stringify(padded)}`, encode(padded.replaceAll('\n', end))]
@@ -105,8 +106,11 @@ t.test('a table in any ordinary form gives the same cells', async (t) => {
     const above = random.pick(['', 'Numeração de "hoje"\n', `sep=${separator}\n`])
     const text =
       above + lines.map((cells) => cells.map(cell).join(separator)).join(random.pick(['\n', '\n\n']))
-    const read = [...forms(text, random)].map(([name, bytes]) => {
-      const table = readTable(decodeSaved(bytes, 'f'), { name: ['nome'], last: ['ultimo'] }, ['name', 'last'])
+    const read = [...forms(text, random, tableEncodings)].map(([name, bytes]) => {
+      const table = readTable(readText(saved(bytes), TABLE_LIMITS), { name: ['nome'], last: ['ultimo'] }, [
+        'name',
+        'last',
+      ])
       return [name, table.map(({ cells }) => cells)]
     })
     t.strictSame(
@@ -145,12 +149,12 @@ t.test('a secret in any ordinary form is what a person would type', async (t) =>
     'f:3: a second line; expected one line with the secret',
   )
   t.equal(
-    readPem(saved(utf16('\r\n  -----BEGIN X-----\r\n\r\n\u00a0 QUJD \r\n  -----END X-----'))),
+    readPem(saved(utf16('\ufeff\r\n  -----BEGIN X-----\r\n\r\n\u00a0 QUJD \r\n  -----END X-----'))),
     '-----BEGIN X-----\nQUJD\n-----END X-----\n',
   )
 })
 
-t.test('no bytes become U+FFFD, and a refusal names the encoding', async (t) => {
+t.test('no bytes become U+FFFD, and a refusal says how to save the file', async (t) => {
   const random = new Random(1)
   const marks = [[], [0xef, 0xbb, 0xbf], [0xff, 0xfe], [0xfe, 0xff]]
   const some = [0, 0x0a, 0x41, 0x61, 0x80, 0x81, 0x9d, 0xa3, 0xc3, 0xd8, 0xdc, 0xe3, 0xf0, 0xff]
@@ -162,15 +166,40 @@ t.test('no bytes become U+FFFD, and a refusal names the encoding', async (t) => 
     texts.filter((text) => text.includes('\ufffd')),
     [],
   )
-  const said = (bytes: Uint8Array) => refusal(() => decodeSaved(bytes, 'f'))
-  t.equal(said(latin1('\xef\xbb\xbfa\njo\xe3o')), 'f:2: this is not valid UTF-8; save the file as UTF-8')
-  t.equal(said(utf16('\ufeffab').subarray(0, 5)), 'f: this is not valid UTF-16; save the file as UTF-8')
-  t.match(said(latin1('\xff\xfe\0\0a\0\0\0')), /seems to be UTF-32/)
-  t.match(said(latin1('a\nprodu\x87\xc6o')), /^f:2: the encoding seems to be CP850/)
-  t.match(said(latin1('jo\xc3\xa3o jo\xe3o')), /^f:1: this line mixes UTF-8 and Windows-1252/)
+  const advice = 'this is not UTF-8 text; open the file in an editor, and save it with the encoding UTF-8'
+  const said = (bytes: Uint8Array) => refusal(() => readYaml(saved(bytes)))
+  t.equal(said(latin1('a: 1\nb: joão')), `f:2: ${advice}`, 'Windows-1252')
+  t.equal(said(latin1('\xef\xbb\xbfa: 1\nb: 2 # joão')), `f:2: ${advice}`, 'a comment in Windows-1252')
+  t.equal(said(utf16('a: 1')), `f:1: ${advice}`, 'UTF-16 without a mark')
+  t.equal(said(utf16('\ufeffab').subarray(0, 5)), `f:1: ${advice}`, 'UTF-16 that was cut off')
+  t.equal(said(latin1('\xff\xfe\0\0a\0\0\0')), `f:1: ${advice}`, 'UTF-32')
   t.match(said(latin1('PK\x03\x04')), /workbook/)
-  t.equal(said(latin1('jo\xc3\xa3o\njo\xe3o')), 'accepted: "joão\\njoão"', 'two programs wrote it')
-  t.strictSame(readYaml(saved(latin1('\xef\xbb\xbfa: jo\xc3\xa3o # jo\xe3o'))).value, { a: 'joão' })
+  t.equal(
+    refusal(() => readSecret(saved(latin1('abc£defghijk'))), 'pt-BR'),
+    'f:1: isto não é texto em UTF-8; abra o arquivo em um editor e salve-o com a codificação UTF-8',
+  )
+  t.equal(readSecret(saved('abc£defghijk')), 'abc£defghijk')
+  for (const encode of Object.values(encodings))
+    t.equal(readText(saved(encode('produ\ufffdo'))), 'produ\ufffdo', 'a valid file may contain U+FFFD')
+})
+
+t.test('a table has one encoding, from its first line to its last', async (t) => {
+  const tables = [
+    'name;company;last\r\nsaída;01;5\r\nIRMÃ´S;01;7\r\n',
+    'name\nMAÇÃ® Ltda\n',
+    'name\nIRMÃ',
+    'BM_GRUPO;BM_DESC\n01;Peças\n',
+    `name\n${'plain\n'.repeat(50_000)}São\n`,
+  ]
+  for (const [at, text] of tables.entries()) {
+    for (const [name, encode] of Object.entries(tableEncodings)) {
+      const bytes = encode(text)
+      t.ok(readText(saved(bytes), TABLE_LIMITS) === text, `table ${at}, ${name}`)
+      const upload = new File([Uint8Array.from(bytes)], 'f')
+      t.ok((await readUpload(upload, TABLE_LIMITS)) === text, `table ${at}, ${name}, in a page`)
+    }
+  }
+  t.equal(readText(saved(latin1('name\nSão\n\x1a')), TABLE_LIMITS), 'name\nSão\n', 'after copy of Windows')
 })
 
 t.test('a wrong field is named with its line, in both languages, and no secret is shown', async (t) => {

@@ -1,4 +1,5 @@
-import { KIB, orderOfUtf16 } from '../saved/text.ts'
+import { legacyHookDecode } from '@exodus/bytes/encoding-lite.js'
+import { KIB } from '../saved/text.ts'
 
 /** Enough to tell the format. */
 export const HEAD_SIZE = 4 * KIB
@@ -58,8 +59,7 @@ export function formatOf(bytes: Uint8Array, name: string): Format {
 
 /** The fields that count are ASCII, so a wrong accent in a name must not refuse an invoice. */
 export function decodeXml(bytes: Uint8Array): string {
-  const order = orderOfUtf16(bytes.subarray(0, 16))
-  return new TextDecoder(order === undefined ? 'utf-8' : `utf-16${order}`).decode(bytes).trimStart()
+  return legacyHookDecode(bytes).trimStart()
 }
 
 /** Reads the first bytes of a stream. The returned `chunks` still have them. */

@@ -1,5 +1,6 @@
 // Reads Excel's "XML Spreadsheet 2003". Protheus writes it, with a name that ends in .xml or .xls.
 
+import { tableEncodingOf } from '../saved/table-encoding.ts'
 import { decodeSaved } from '../saved/text.ts'
 import { limits } from './limits.ts'
 import { dateText, numberText, Sheet } from './sheet.ts'
@@ -15,8 +16,9 @@ const DATA_DEPTH = 5
 /** Reads the sheets of a file in Excel's format "XML Spreadsheet 2003". @throws SentenceError, FileError */
 export async function sheets2003(source: Source, label: string): Promise<Sheet[]> {
   const sizeMax = limits.workbookSizeMax
-  // The declared encoding is ignored, because programs also write Windows-1252 below a declaration of UTF-8.
-  const xml = decodeSaved(await wholeOf(source, sizeMax), label, { sizeMax })
+  const bytes = await wholeOf(source, sizeMax)
+  // The declared encoding is not enough, because programs also write Windows-1252 below a declaration of UTF-8.
+  const xml = decodeSaved(bytes, label, { sizeMax }, await tableEncodingOf(bytes))
   const sheets: Sheet[] = []
   let [row, nextRow, column, nextColumn, stored] = [0, 1, 0, 1, '']
   let type: string | undefined

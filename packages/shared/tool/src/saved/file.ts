@@ -1,7 +1,9 @@
 /** Reads files that people save. Each function limits the size, and throws only `FileError`. */
 import { closeSync, fstatSync, openSync, readSync } from 'node:fs'
+import { loadDetector } from './detector.ts'
 import { isExposed } from './exposure.ts'
 import { FileError, type FileProblem } from './file-error.ts'
+import { detectEncoding, needsDetector } from './table-encoding.ts'
 import { checkSize, decodeSaved, KIB, SIZE_MAX, type TextOptions } from './text.ts'
 
 export { FileError, isExposed }
@@ -13,12 +15,14 @@ export interface FileOptions extends TextOptions {
 
 /** The text of a file, with its line ends as they are. */
 export function readText(file: string, options: FileOptions = {}): string {
-  return decodeSaved(readBytes(file, options), file, options)
+  const bytes = readBytes(file, options)
+  const encoding = options.isTable && needsDetector(bytes) ? detectEncoding(bytes, loadDetector()) : undefined
+  return decodeSaved(bytes, file, options, encoding)
 }
 
 /** Certificates or a private key, in the form that OpenSSL reads, also after a mail or an editor has indented them. */
 export function readPem(file: string, options: FileOptions = {}): string {
-  return tidyPem(readText(file, { comments: true, ...options }))
+  return tidyPem(readText(file, options))
 }
 
 /** A text that is not PEM stays as it is. */

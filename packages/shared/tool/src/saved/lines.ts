@@ -1,9 +1,11 @@
+import { getBOMEncoding } from '@exodus/bytes/encoding-lite.js'
 import { FileError } from './file-error.ts'
-import { decodeSaved, KIB, MIB, orderOfUtf16 } from './text.ts'
+import { tableEncodingOf } from './table-encoding.ts'
+import { decodeSaved, KIB, MIB } from './text.ts'
 
 const LINE_SIZE_MAX = MIB
-/** Enough to tell the encoding. */
-const FIRST_SIZE = 4 * KIB
+/** The input is decoded in pieces of about this size, so that one piece is enough to choose the encoding. */
+const PIECE_SIZE = 64 * KIB
 
 export interface Lines {
   /** Of the first one, from 1. */
@@ -14,7 +16,8 @@ export interface Lines {
 }
 
 /**
- * Decodes a file or a pipe of any length as `decodeSaved` does, a few lines at a time.
+ * Decodes a table of any length from a file or a pipe, a piece at a time. The byte order mark, or else the first piece
+ * that is not ASCII, decides the encoding of the whole table.
  *
  * @param file named in errors
  * @throws FileError
@@ -23,8 +26,11 @@ export async function* readLines(chunks: AsyncIterable<Uint8Array>, file: string
   let line = 1
   let rest = Buffer.alloc(0)
   let lineEnds: readonly Buffer[] | undefined
-  const take = (size: number, isLast: boolean): Lines => {
-    const lines = decodeAt(rest.subarray(0, size), file, line).split(/\r*\n|\r/)
+  let encoding: string | undefined
+  const take = async (size: number, isLast: boolean): Promise<Lines> => {
+    const piece = rest.subarray(0, size)
+    encoding ??= await tableEncodingOf(piece)
+    const lines = decodeAt(piece, file, line, encoding).split(/\r*\n|\r/)
     rest = rest.subarray(size)
     const isOpenEnded = lines.at(-1) !== ''
     if (!isOpenEnded) lines.pop()
@@ -33,13 +39,13 @@ export async function* readLines(chunks: AsyncIterable<Uint8Array>, file: string
   }
   for await (const chunk of chunks) {
     rest = Buffer.concat([rest, chunk])
-    if (rest.length < FIRST_SIZE) continue
+    if (rest.length < PIECE_SIZE) continue
     lineEnds ??= lineEndsOf(rest)
     const size = wholeLinesOf(rest, lineEnds)
     if (size > 0) yield take(size, false)
     if (rest.length <= LINE_SIZE_MAX) continue
-    // It refuses a workbook, or other bytes that are no text, by their own cause.
-    decodeAt(rest.subarray(0, FIRST_SIZE), file, line)
+    // Bytes that are no text get their own error. The cut may split a character, which only Windows-1252 tolerates.
+    decodeAt(rest.subarray(0, PIECE_SIZE), file, line, 'windows-1252')
     const values = { limit: '1 MiB', size: rest.length, sizeMax: LINE_SIZE_MAX }
     throw new FileError(file, [{ code: 'tooLarge', line, values }])
   }
@@ -47,9 +53,9 @@ export async function* readLines(chunks: AsyncIterable<Uint8Array>, file: string
 }
 
 function lineEndsOf(begin: Buffer): readonly Buffer[] {
-  const order = orderOfUtf16(begin)
+  const marked = getBOMEncoding(begin)
   return [0x0a, 0x0d].map((end) =>
-    Buffer.from(order === undefined ? [end] : order === 'le' ? [end, 0] : [0, end]),
+    Buffer.from(marked === 'utf-16le' ? [end, 0] : marked === 'utf-16be' ? [0, end] : [end]),
   )
 }
 
@@ -63,9 +69,9 @@ function wholeLinesOf(bytes: Buffer, lineEnds: readonly Buffer[]): number {
   return 0
 }
 
-function decodeAt(bytes: Buffer, file: string, line: number): string {
+function decodeAt(bytes: Buffer, file: string, line: number, encoding: string | undefined): string {
   try {
-    return decodeSaved(bytes, file, { sizeMax: bytes.length })
+    return decodeSaved(bytes, file, { sizeMax: bytes.length }, encoding)
   } catch (error) {
     if (!(error instanceof FileError)) throw error
     throw new FileError(

@@ -21,7 +21,7 @@ export function readSettings<T>(file: string, schema: z.ZodType<T>, options: Fil
 
 /** For content that something else than a schema checks. @throws FileError */
 export function readYaml(file: string, options: FileOptions = {}): Parsed {
-  return parseYaml(readText(file, { comments: true, ...options }), file)
+  return parseYaml(readText(file, options), file)
 }
 
 /** @throws FileError */
