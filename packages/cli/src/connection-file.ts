@@ -1,7 +1,8 @@
-import { mkdirSync, readFileSync, renameSync, rmSync } from 'node:fs'
+import { mkdirSync, readFileSync, rmSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { isAlive, startOf } from '@tranca/tool'
-import { MODE_SECRET, writeNewFile } from '@tranca/tool/internal/secret-file'
+import { replaceFiles } from '@tranca/tool/internal/replace-files'
+import { MODE_SECRET } from '@tranca/tool/internal/secret-file'
 import { CliError } from './errors.ts'
 import { stateDirectory } from './state-file.ts'
 
@@ -35,10 +36,9 @@ export function writeDevConnection(
   const former = read(file)
   mkdirSync(dirname(file), { recursive: true, mode: 0o700 })
   const write = (content: DevConnection): void => {
-    const fresh = `${file}.${process.pid}.new`
-    rmSync(fresh, { force: true })
-    writeNewFile(fresh, `${JSON.stringify(content, null, 2)}\n`, MODE_SECRET, { flush: false })
-    renameSync(fresh, file)
+    replaceFiles([{ file, text: `${JSON.stringify(content, null, 2)}\n`, mode: MODE_SECRET }], {
+      flush: false,
+    })
   }
   write({ version: 1, ...connection, pid: process.pid, begun: startOf(process.pid) })
   return {

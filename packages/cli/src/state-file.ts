@@ -1,9 +1,10 @@
-import { chmodSync, mkdirSync, readFileSync, renameSync, rmSync } from 'node:fs'
+import { mkdirSync, readFileSync, rmSync } from 'node:fs'
 import { homedir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import { takeProcessLock } from '@tranca/tool'
-import { MODE_SECRET, writeNewFile } from '@tranca/tool/internal/secret-file'
+import { replaceFiles } from '@tranca/tool/internal/replace-files'
+import { MODE_SECRET } from '@tranca/tool/internal/secret-file'
 import { CliError } from './errors.ts'
 
 /**
@@ -133,14 +134,9 @@ export function readSessions(file: string): readonly DetachedSession[] {
   return state.sessions
 }
 
-/** In one step, so that a crash leaves the old file or the new one. */
 function writeSessions(file: string, sessions: readonly DetachedSession[]): void {
   const state: StateFile = { version: 1, sessions }
-  const fresh = `${file}.${process.pid}.new`
-  rmSync(fresh, { force: true })
-  writeNewFile(fresh, `${JSON.stringify(state, null, 2)}\n`, MODE_SECRET, { flush: false })
-  chmodSync(fresh, MODE_SECRET)
-  renameSync(fresh, file)
+  replaceFiles([{ file, text: `${JSON.stringify(state, null, 2)}\n`, mode: MODE_SECRET }], { flush: false })
 }
 
 async function waitForLock(file: string): Promise<{ release(): void }> {

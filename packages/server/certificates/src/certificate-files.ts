@@ -1,6 +1,6 @@
-import { chmodSync, chownSync, mkdirSync, renameSync, rmSync } from 'node:fs'
+import { mkdirSync } from 'node:fs'
 import { dirname, join } from 'node:path'
-import { writeNewFile } from '@tranca/tool/internal/secret-file'
+import { type Replacement, type ReplaceOptions, replaceFiles } from '@tranca/tool/internal/replace-files'
 import type { CertifiedKey } from './authority.ts'
 
 /** Where `tranca cert` keeps what belongs to one cluster. The authority's key lies apart, to be taken away. */
@@ -43,7 +43,7 @@ export interface FilePair {
   readonly key: string
 }
 
-/** Both or, when the disk is full, none: an old certificate is of no use with a new key. */
+/** Writes both files, or neither if the disk is full, because an old certificate is of no use with a new key. */
 export function writePair(files: FilePair, pair: CertifiedKey): void {
   writeAll([
     { file: files.key, text: pair.key, mode: 0o600 },
@@ -51,38 +51,12 @@ export function writePair(files: FilePair, pair: CertifiedKey): void {
   ])
 }
 
-/**
- * Under another name first, so that whoever reads the file finds the old or the new one, whole: also when the disk is
- * full, or the power fails.
- */
-export function writeWhole(file: string, text: string, mode: number, owner?: Owner): void {
-  writeAll([{ file, text, mode }], owner)
+/** Writes a file so that a reader finds the whole old one or the whole new one, also after a power cut. */
+export function writeWhole(file: string, text: string, mode: number, owner?: ReplaceOptions['owner']): void {
+  writeAll([{ file, text, mode }], { owner })
 }
 
-interface Owner {
-  readonly uid: number
-  readonly gid: number
-}
-
-function writeAll(
-  files: readonly { readonly file: string; readonly text: string; readonly mode: number }[],
-  owner?: Owner,
-): void {
-  const freshOf = (file: string) => `${file}.${process.pid}.new`
-  try {
-    for (const { file, mode, text } of files) {
-      mkdirSync(dirname(file), { recursive: true, mode: 0o700 })
-      const fresh = freshOf(file)
-      // In a container, the process that a power cut ended had the same number.
-      rmSync(fresh, { force: true })
-      writeNewFile(fresh, text, mode)
-      // Whatever the process's mask is.
-      chmodSync(fresh, mode)
-      if (owner !== undefined) chownSync(fresh, owner.uid, owner.gid)
-    }
-    for (const { file } of files) renameSync(freshOf(file), file)
-  } catch (error) {
-    for (const { file } of files) rmSync(freshOf(file), { force: true })
-    throw error
-  }
+function writeAll(files: readonly Replacement[], options?: ReplaceOptions): void {
+  for (const { file } of files) mkdirSync(dirname(file), { recursive: true, mode: 0o700 })
+  replaceFiles(files, options)
 }
