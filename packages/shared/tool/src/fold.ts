@@ -1,5 +1,8 @@
 // Measures text in the columns of a terminal, and wraps (folds) long lines to the terminal's width.
 
+import { createRequire } from 'node:module'
+import type * as Library from 'string-width'
+
 /** The properties of an output stream that tell whether it is a terminal, and how wide that terminal is. */
 export interface Screen {
   readonly isTTY?: boolean | undefined
@@ -18,21 +21,16 @@ export function terminalWidth({ isTTY, columns }: Screen): number | undefined {
 // biome-ignore lint/suspicious/noControlCharactersInRegex: a color code begins with the escape character
 const COLOR_CODE = /\u001b\[[\d;]*m/g
 const LATIN = /^[ -~\u00a0-\u024f]*$/
-const INVISIBLE = /^[\p{M}\p{Cf}]+$/u
-/** Emoji, and the characters of Chinese, Japanese and Korean, take two columns. */
-const WIDE =
-  /\p{Emoji_Presentation}|\ufe0f|[\u1100-\u115f\u2e80-\ua4cf\uac00-\ud7a3\uf900-\ufaff\ufe30-\ufe6f\uff01-\uff60\uffe0-\uffe6\u{20000}-\u{3fffd}]/u
 
-let graphemes: Intl.Segmenter | undefined
+let library: typeof Library | undefined
 
 /** Returns how many columns of a terminal the text takes. */
 export function displayWidth(text: string): number {
-  if (LATIN.test(text)) return text.length
-  graphemes ??= new Intl.Segmenter()
-  let width = 0
-  for (const { segment } of graphemes.segment(text.replace(COLOR_CODE, '')))
-    if (!INVISIBLE.test(segment)) width += WIDE.test(segment) ? 2 : 1
-  return width
+  const plain = text.replace(COLOR_CODE, '')
+  if (LATIN.test(plain)) return plain.length
+  // Loading the library would slow the start of every command, and few texts need it.
+  library ??= createRequire(import.meta.url)('string-width') as typeof Library
+  return library.default(plain)
 }
 
 /** Wraps long lines to the width of the stream if it is a terminal. A pipe or a file gets the text unchanged. */

@@ -3,8 +3,16 @@ import { displayWidth, fold, foldFor } from '../src/fold.ts'
 import { fitTable, formatTable } from '../src/table.ts'
 
 t.test('the width of a text is what a terminal shows', async (t) => {
-  const texts = ['ação', 'ac\u0327a\u0303o', '東京', '🔒🔒', '\u001b[1;31mação\u001b[0m']
-  t.strictSame(texts.map(displayWidth), [4, 4, 4, 4, 4])
+  const texts = [
+    'ação',
+    'ac\u0327a\u0303o',
+    '東京',
+    '🔒🔒',
+    'ｶﾞｷﾞ',
+    'a\u0007b–c',
+    '\u001b[1;31mação\u001b[0m',
+  ]
+  t.strictSame(texts.map(displayWidth), [4, 4, 4, 4, 4, 4, 4])
   t.equal(fold('東京 東京 東京', 10), '東京 東京\n東京')
 })
 
