@@ -1,4 +1,4 @@
-import { isIPv6 } from 'node:net'
+import { BlockList, isIPv6 } from 'node:net'
 import { Announcer } from './linux/announcer.ts'
 import { execute } from './linux/command.ts'
 import { canonical, type InterfaceView, interfacesOf } from './linux/interface.ts'
@@ -81,27 +81,14 @@ function networkOf(place: InterfaceAddress, { addresses }: InterfaceView): Findi
     return isIPv6(one.address) === isIPv6(place.address) && !canonical(one.address).startsWith('fe80:')
   })
   const written = own.map(({ address, prefix }) => `${address}/${prefix}`).join(', ')
-  const around = own.find((one) => {
-    return bitsOf(one.address).slice(0, one.prefix) === bitsOf(place.address).slice(0, one.prefix)
+  const family = isIPv6(place.address) ? 'ipv6' : 'ipv4'
+  const around = own.find(({ address, prefix }) => {
+    const network = new BlockList()
+    network.addSubnet(address, prefix, family)
+    return network.check(place.address, family)
   })
   const found = around ? (around.prefix === place.prefix ? 'fits' : 'prefix') : 'other'
   return { about: 'network', ok: found !== 'other', found, own: written }
-}
-
-function bitsOf(address: string): string {
-  if (!isIPv6(address)) {
-    return address
-      .split('.')
-      .map((part) => Number(part).toString(2).padStart(8, '0'))
-      .join('')
-  }
-  const [head = '', tail] = canonical(address).split('::')
-  const groups = (text: string | undefined) => (text ? text.split(':') : [])
-  const [before, after] = [groups(head), groups(tail)]
-  const zeros = Array.from({ length: 8 - before.length - after.length }, () => '0')
-  return [...before, ...zeros, ...after]
-    .map((part) => Number.parseInt(part, 16).toString(2).padStart(16, '0'))
-    .join('')
 }
 
 async function whoHas(
