@@ -112,6 +112,42 @@ await t.test('the check before an upgrade says whether to go on', async (t) => {
   )
 })
 
+await t.test('the check before an upgrade names the files whose encoding it would refuse', async (t) => {
+  const folder = t.testdir()
+  const files = {
+    'node.yml':
+      'cluster: produção\ntls: { key: absent.key }\nhttp: { directory: { bindPasswordFile: ldap.txt } }\n',
+    'ldap.txt': 'maçã\n',
+    'alarm.yml': 'afterMinutes: 1\n# João\n',
+  }
+  const save = (name: keyof typeof files, encoding: BufferEncoding, mark = '') =>
+    writeFileSync(join(folder, name), mark + files[name], encoding)
+  const check = async (...args: string[]) => {
+    const env: Record<string, string> =
+      args.length > 0 ? {} : { TRANCA_CONNECTION: join(folder, 'connection.json') }
+    const { code, stdout } = await tranca(['upgrade', 'check', ...args], { ...here, env })
+    return {
+      code,
+      named: [...stdout.matchAll(/Line (\d) of \S*[/\\](\S+) is not UTF-8/g)].map(
+        ([, line, file]) => `${file}:${line}`,
+      ),
+    }
+  }
+  save('node.yml', 'utf16le', '\ufeff')
+  save('ldap.txt', 'utf8')
+  save('alarm.yml', 'utf8', '\ufeff')
+  t.strictSame(await check(), { code: 0, named: [] })
+  save('ldap.txt', 'latin1')
+  save('alarm.yml', 'latin1')
+  t.strictSame(await check(), { code: 1, named: ['ldap.txt:1', 'alarm.yml:2'] })
+  save('node.yml', 'utf16le')
+  t.strictSame(await check('--config', join(folder, 'node.yml')), {
+    code: 1,
+    named: ['node.yml:1', 'alarm.yml:2'],
+  })
+  t.strictSame(await check('--config', join(folder, 'absent.yml')), { code: 2, named: [] })
+})
+
 await t.test('a killed leader is replaced, calls go on, and it comes back as a follower', async (t) => {
   const before = await trancaJson<{ token: number }>(['lock', 'acquire', 'kept', '--ttl', '5m'], here)
   const leader = await cluster.leader()

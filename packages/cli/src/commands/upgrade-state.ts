@@ -1,12 +1,12 @@
 import type { NodeStatus } from '@tranca/client'
 
-/** How far the cluster has got in an upgrade of its members, by their names. */
+/** The progress of an upgrade of the cluster's members. The lists hold names of members. */
 export interface UpgradeState {
-  /** The feature level that the cluster uses: all members can do it. */
+  /** The feature level that the cluster uses, which all members support. */
   readonly level: number
-  /** Members of an older version, while another one can do more than the cluster uses. */
+  /** The members that support a lower feature level than the newest member. */
   readonly older: readonly string[]
-  /** Members that have not said yet which version they run, while the cluster waits for that. */
+  /** The members that have not reported their feature level yet, and so delay the change to a higher level. */
   readonly unheard: readonly string[]
 }
 

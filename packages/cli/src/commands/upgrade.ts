@@ -1,8 +1,11 @@
 import { checkUpgrade, collectUpgradeFacts, diagnose } from '@tranca/health'
+import { readBytes } from '@tranca/tool/saved-file'
 import type { Command } from 'commander'
 import { group, type Kit, leaf } from '../command-kit.ts'
 import { Exit } from '../errors.ts'
 import { exitCodes } from '../exit-codes.ts'
+import { given } from '../given-files.ts'
+import { INSTALLED, installedConfigFile } from '../installed.ts'
 import { version } from '../version.ts'
 import { examine, show } from './doctor.ts'
 
@@ -14,6 +17,7 @@ export function addUpgrade(kit: Kit, program: Command): void {
     {
       name: 'check',
       help: 'help.upgrade.check',
+      options: [['--config <file>', 'option.config', INSTALLED.node]],
       shared: 'nodes',
       examples: [
         'tranca upgrade check',
@@ -22,15 +26,19 @@ export function addUpgrade(kit: Kit, program: Command): void {
       ],
       exits: ['ok', 'refused', 'usage', 'unreachable'],
     },
-    async (context) => {
+    async (context, { config }: { config?: string }) => {
+      // A machine may have no member, but a file that the user names must exist.
+      if (config !== undefined) given('--config', () => readBytes(config))
+      const { checkEncodings } = await import('./upgrade-files.ts')
       const { featureLevel, levelMin } = await import('@tranca/protocol')
       const facts = await examine(context, collectUpgradeFacts)
-      // How the ERP uses licenses and numbers, or that it has no key yet, is no reason against an upgrade.
-      // The rules of this release cannot judge a cluster below `levelMin`.
+      // Only findings about the cluster and an installed license key can speak against an upgrade. The health rules of
+      // this release cannot judge a cluster below `levelMin`.
       const relevant = (facts.best.featureLevel < levelMin ? [] : diagnose(facts)).filter(
         ({ code, topic }) => topic === 'cluster' || (topic === 'license' && code !== 'licenseMissing'),
       )
-      const findings = [...relevant, ...checkUpgrade(facts, { version, featureLevel })]
+      const files = checkEncodings(config ?? installedConfigFile(context.io.env))
+      const findings = [...relevant, ...files, ...checkUpgrade(facts, { version, featureLevel })]
       show(context, findings)
       if (findings.some(({ severity }) => severity === 'bad')) throw new Exit(exitCodes.refused)
     },

@@ -39,7 +39,7 @@ const byReason = {
     diskLow diskFull filesFull syncTimes diskSlow descriptors descriptorsFew descriptorsFull backup backupOld
     backupSent backupNotSent backupSentOld backupCommandMissing backupCommandFailed backupCommandSlow
     neverBackedUp memberBeforeRestore backupsWithData recoveryFileOutdated upgradeSame upgradeFrom
-    upgradeStopAll upgradeLibraries
+    upgradeStopAll upgradeLibraries upgradeEncoding upgradeUnread
     upgradeOutdated upgradeLevel upgradeReversible upgradeOrder stopFine stopNoLeader stopAlone stopNoMajority
     stopDiskHangs stopLastResort disksHang places placeUnknown placeHasMajority placeHasHardlocks
     placeBridgesCut stopLineCut stopNoSuccessor clusterSlow nobodyAnswers noMajority othersMayServe outageOver

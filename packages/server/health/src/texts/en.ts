@@ -127,6 +127,10 @@ export const en = {
     'The members run {list}, and cannot be upgraded to {version} one at a time. Stop the programs and all members, install, and start all. Upgrade the libraries of the programs in the same pause. The data is converted by itself.',
   upgradeLibraries:
     'Programs with a library from before 0.6.0: {count}, such as {names}. An upgraded member refuses them: upgrade their libraries first.',
+  upgradeEncoding:
+    'Line {line} of {file} is not UTF-8 text, and version {version} refuses such a file. Open the file in an editor, and save it with the encoding UTF-8. Then run this check on the other members too.',
+  upgradeUnread:
+    'The encoding of {file} was not checked, because you may not read that file. Run this check as root.',
   upgradeLevel:
     'After the last member, the cluster goes from feature level {level} to {known} automatically. Then no member can go back.',
   upgradeReversible: 'The feature level stays {level}: each member could go back.',

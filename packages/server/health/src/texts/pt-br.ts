@@ -130,6 +130,10 @@ export const ptBr: Readonly<Record<keyof typeof en, string>> = {
     'Os membros rodam a {list} e não podem ser atualizados para a {version} um por vez. Pare os programas e todos os membros, instale e inicie todos. Atualize as bibliotecas dos programas na mesma parada. Os dados são convertidos sozinhos.',
   upgradeLibraries:
     'Programas com biblioteca anterior à 0.6.0: {count}, como {names}. Um membro atualizado os recusa: atualize antes as bibliotecas deles.',
+  upgradeEncoding:
+    'A linha {line} de {file} não é texto em UTF-8, e a versão {version} recusa um arquivo assim. Abra o arquivo em um editor e salve-o com a codificação UTF-8. Depois, execute esta verificação também nos outros membros.',
+  upgradeUnread:
+    'A codificação de {file} não foi verificada, porque você não pode ler esse arquivo. Execute esta verificação como root.',
   upgradeLevel:
     'Depois do último membro, o cluster passa sozinho do nível de recursos {level} para o {known}. Aí nenhum membro pode voltar.',
   upgradeReversible: 'O nível de recursos continua {level}: cada membro poderia voltar.',

@@ -130,6 +130,7 @@ const special: readonly (readonly [RegExp, Examples])[] = [
   [/^(upgradeOutdated)$/, { level: 11, known: 10, version: '0.7.0' }],
   [/^(upgradeStopAll)$/, { list: '0.5.0', version: '0.7.0' }],
   [/^(upgradeLibraries)$/, { count: 1, names: 'appserver-1 (tranca-java/0.5.0)' }],
+  [/^(upgradeEncoding|upgradeUnread)$/, { file: '/etc/tranca/alarm.yml', line: 3, version: '0.7.0' }],
   [/^(disks)$/, { free: 40 }],
   [/^(diskLow)$/, { free: 1.5 }],
   [/^(backup(Sent)?Old|reconciledLongAgo)$/, { ageMs: '72 h' }],
