@@ -11,11 +11,11 @@ interface DevConnection {
   readonly version: 1
   readonly addresses: readonly string[]
   readonly directory: string
-  /** Files, if it has TLS; the certificate is an administrator's. */
+  /** The paths of the TLS files, if the cluster uses TLS. The certificate is an administrator's. */
   readonly tls?: DevConnectionTls | undefined
   /** The id of the `tranca dev` process; when it has ended, the file is ignored. */
   readonly pid: number
-  /** When it began: after a power cut, another process may have its id. */
+  /** The start time of the `tranca dev` process. After a power cut, another process may have its id. */
   readonly begun?: string
 }
 
@@ -43,9 +43,9 @@ export function writeDevConnection(
   write({ version: 1, ...connection, pid: process.pid, begun: startOf(process.pid) })
   return {
     remove() {
-      // Another development cluster may have written it since then.
+      // Leave the file alone if another development cluster has overwritten it.
       if (read(file)?.pid !== process.pid) return
-      // The commands find the earlier cluster again.
+      // If an earlier development cluster is still running, restore its entry, so that commands find it again.
       if (former !== undefined && former.pid !== process.pid && isRunning(former)) write(former)
       else rmSync(file, { force: true })
     },
@@ -63,7 +63,7 @@ function isRunning({ begun, pid }: DevConnection): boolean {
   return isAlive(pid) && (begun === undefined || begun === startOf(pid))
 }
 
-/** Undefined without a home directory: then the commands need addresses. */
+/** Returns the path of `dev.json`, or undefined if the user has no home directory. */
 function path(env: Environment): string | undefined {
   try {
     return join(stateDirectory(env), 'dev.json')
@@ -78,7 +78,7 @@ function read(file: string): DevConnection | undefined {
     const connection = JSON.parse(readFileSync(file, 'utf8')) as DevConnection
     return connection?.version === 1 && Array.isArray(connection.addresses) ? connection : undefined
   } catch {
-    // The file is missing or not ours: use the defaults.
+    // A missing or foreign file means that no development cluster is known.
     return undefined
   }
 }

@@ -5,8 +5,10 @@ import { FileError, readText, tidyPem } from '@tranca/tool/saved-file'
 import { CliError } from './errors.ts'
 
 /**
- * @param code its text says what can be done: `CERT_EXISTS` where the command has --force
- * @throws CliError with that code, if one of them is there: nothing is written over unless somebody says so
+ * Refuses to overwrite any of these files.
+ *
+ * @param code the error code, whose message says what to do. Use `CERT_EXISTS` if the command has --force.
+ * @throws CliError with that code if one of the files exists
  */
 export function mustBeNew(
   files: readonly string[],
@@ -17,12 +19,20 @@ export function mustBeNew(
   throw new CliError(code, `${there} exists`, { file: there, folder: dirname(there) })
 }
 
-/** The text of a file; certificates and keys come in the form that OpenSSL reads. @throws CliError `USAGE` */
+/**
+ * Reads a text file that the option `what` names. Certificates and keys come in the form that OpenSSL reads.
+ *
+ * @throws CliError `USAGE`
+ */
 export function readGiven(what: string, file: string): string {
   return given(what, () => tidyPem(readText(file)))
 }
 
-/** Puts the option or setting that named a file before the reader's refusal. @throws CliError `USAGE` */
+/**
+ * Calls `read`. If it refuses a file, the error message begins with `what`, the option or setting that named the file.
+ *
+ * @throws CliError `USAGE`
+ */
 export function given<T>(what: string, read: () => T): T {
   try {
     return read()
@@ -32,7 +42,10 @@ export function given<T>(what: string, read: () => T): T {
   }
 }
 
-/** A file that somebody else reads, such as the node as its own user: rights and owner stay, and it is whole at any time. */
+/**
+ * Replaces the content of a file and keeps its mode and owner, so that the member, which runs as another user, can
+ * still read it. Except on Windows, the change is atomic.
+ */
 export function rewriteFile(file: string, text: string): void {
   const path = realpathSync(file)
   // On Windows, a new file would get the rights of its folder, and the service could no longer read it.

@@ -3,11 +3,11 @@ import type { Context } from './context.ts'
 import { usage } from './errors.ts'
 
 /**
- * The hash of a password from the file, or typed twice at the terminal. A password is never an argument: others can read
- * the arguments of a process.
+ * Returns the hash of a password that is read from a file, or typed twice at the terminal. A password is never an
+ * argument, because other users can read the arguments of a process.
  */
 export async function newHash({ io, texts }: Context, file: string | undefined): Promise<string> {
-  // Only these commands need its native code.
+  // The monitor is loaded only here, so that other commands start faster.
   const { hashPassword, passwordLimits } = await import('@tranca/monitor')
   const { sizeMin: min, sizeMax: max } = passwordLimits
   const check = (password: string) => {

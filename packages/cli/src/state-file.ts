@@ -15,12 +15,12 @@ export interface DetachedSession {
   readonly namespace: string
   readonly addresses: readonly string[]
   readonly session: number
-  /** Hexadecimal. */
+  /** The secret with which the session is resumed, in hexadecimal. */
   readonly key: string
-  /** The last used request number: the next one must be larger. */
+  /** The number of the session's last request. The next request must have a larger one. */
   readonly lastId: number
   readonly ttlMs: number
-  /** Wall clock until which the session certainly lives if nobody resumes it. */
+  /** The wall-clock time until which the session certainly lives if nobody resumes it. */
   readonly untilMs: number
   readonly owner: string
   readonly held: HeldThing
@@ -45,10 +45,13 @@ interface StateFile {
 
 const LOCK_WAIT_MS = 10_000
 const LOCK_POLL_MS = 20
-/** Sessions that ended this long ago are removed. */
+/** A session is removed from the file this long after its end. */
 const FORGET_AFTER_MS = 24 * 3_600_000
 
-/** `--session-file`, TRANCA_SESSION_FILE, or `sessions.json` in the user's state directory (XDG). */
+/**
+ * Returns the path of the session file: `--session-file`, TRANCA_SESSION_FILE, or `sessions.json` in the user's state
+ * directory (XDG).
+ */
 export function sessionFilePath(
   given: string | undefined,
   env: Readonly<Record<string, string | undefined>>,
@@ -64,7 +67,7 @@ export function stateDirectory(env: Readonly<Record<string, string | undefined>>
   return join(home, '.local', 'state', 'tranca')
 }
 
-/** @throws CliError `NO_HOME` for a user that the system does not know, as in containers with a number for a user */
+/** @throws CliError `NO_HOME` if the system does not know the user, as in a container that runs under a bare user id */
 function homeOfUser(): string {
   try {
     return homedir()
@@ -74,8 +77,8 @@ function homeOfUser(): string {
 }
 
 /**
- * Reads, changes and writes the file, with a lock against all other processes. Never wait for the cluster meanwhile:
- * the holder of a lock needs the file to release it.
+ * Reads, changes and writes the session file, while a lock file keeps other processes out. `change` must not wait for
+ * the cluster, because another process may need the file to release a lock of the cluster.
  */
 export async function changeSessions(
   file: string,
@@ -93,22 +96,25 @@ export async function changeSessions(
   }
 }
 
-/** Called before anything is taken: what cannot be stored could not be released later. */
+/**
+ * Checks that the session file can be changed. Call it before a lock or a number is taken, because a session that
+ * cannot be stored could not release it later.
+ */
 export async function mustRemember(file: string, nowMs: number): Promise<void> {
   await changeSessions(file, nowMs, (sessions) => sessions)
 }
 
-/** Remembers what was left alive. */
+/** Adds a session that outlives this process to the session file. */
 export async function remember(file: string, nowMs: number, left: DetachedSession): Promise<void> {
   await changeSessions(file, nowMs, (sessions) => [...sessions, left])
 }
 
-/** The same session, left anew. */
+/** Updates a stored session after a command has resumed it and detached from it again. */
 export async function replace(file: string, nowMs: number, left: DetachedSession): Promise<void> {
   await changeSessions(file, nowMs, (sessions) => [...sessions.filter(({ key }) => key !== left.key), left])
 }
 
-/** What was given back, or is over. */
+/** Removes a session that was released or has expired from the session file. */
 export async function forget(file: string, nowMs: number, left: DetachedSession): Promise<void> {
   await changeSessions(file, nowMs, (sessions) => sessions.filter((each) => each.key !== left.key))
 }

@@ -1,2 +1,5 @@
-/** For `import()`: in the bundle, that gives a CommonJS module such as `yaml` without its named exports. */
+/**
+ * Import this module to load `yaml` lazily. In the bundle, a direct `import('yaml')` would lack the named exports,
+ * because `yaml` is CommonJS.
+ */
 export { parseDocument } from 'yaml'

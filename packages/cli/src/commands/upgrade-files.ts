@@ -18,7 +18,7 @@ export function checkEncodings(config: string): Finding[] {
   const findings = new Map<string, Finding>()
   const tryTo = <T>(read: (file: string) => T, file: string): T | undefined => {
     try {
-      // Reading a pipe could wait for ever.
+      // Only regular files are read, because reading a pipe could block.
       return statSync(file).isFile() ? read(file) : undefined
     } catch (error) {
       if (isRefusedAs(error, 'encoding')) {
@@ -27,7 +27,7 @@ export function checkEncodings(config: string): Finding[] {
       } else if (isRefusedAs(error, 'notPermitted') || (error as NodeJS.ErrnoException).code === 'EACCES') {
         findings.set(file, { severity: 'warn', code: 'upgradeUnread', values: { file } })
       } else if (!(error instanceof FileError) && !('syscall' in (error as Error))) throw error
-      // A missing file or a wrong field is no matter of the encoding.
+      // A missing file or a syntax error is not reported, because the upgrade does not cause it.
       return undefined
     }
   }

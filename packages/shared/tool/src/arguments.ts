@@ -1,18 +1,18 @@
 import { type ParseArgsConfig, parseArgs } from 'node:util'
 import { UsageError } from './usage-error.ts'
 
-/** As `util.parseArgs` takes them. */
+/** The definitions of command-line options, in the form that `util.parseArgs` takes. */
 export type Options = NonNullable<ParseArgsConfig['options']>
 
 export interface ArgumentRules<O extends Options> {
   readonly options: O
-  /** What is no option counts as well: paths, names of scenarios. Default: false. */
+  /** True if the program accepts positional arguments, such as paths or names of scenarios. Default: false. */
   readonly takesNames?: boolean
 }
 
 export interface Arguments<O extends Options> {
   readonly values: ReturnType<typeof parseArgs<{ options: O }>>['values']
-  /** In their order. */
+  /** The positional arguments, in their order. */
   readonly names: readonly string[]
 }
 

@@ -1,15 +1,17 @@
 import { join } from 'node:path'
 
-/** What the processes of one container tell each other. These files lie in memory, and end with the container. */
+/**
+ * The files through which the processes of one container communicate. They lie in memory, and end with the container.
+ */
 export interface ContainerFiles {
   readonly folder: string
-  /** Exists while `tranca node supervise` runs, and contains its process id. */
+  /** The file with the process id of `tranca node supervise`. It exists while that command runs. */
   readonly supervisor: string
-  /** Written after each successful run of the renewal. */
+  /** The file that is written after each successful run of the renewal of certificates. */
   readonly renewed: string
 }
 
-/** Undefined outside the container image, which sets the variable. */
+/** Returns undefined outside the container image, which sets the variable `TRANCA_CONTAINER`. */
 export function containerFiles(
   env: Readonly<Record<string, string | undefined>>,
 ): ContainerFiles | undefined {

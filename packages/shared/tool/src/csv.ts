@@ -1,7 +1,7 @@
 import { csvParser } from '#csv-parser'
 
 /**
- * RFC 4180: CRLF, quotes where needed.
+ * Writes a table as CSV by RFC 4180: lines end with CRLF, and a cell has quotes only if it needs them.
  *
  * @param separator `;` for spreadsheets whose numbers have a comma, such as those in Brazil
  */
@@ -15,7 +15,7 @@ export function formatCsv(
     .join('')
 }
 
-/** With a point, such a spreadsheet takes 1.5 for the first of May. */
+/** Writes a decimal comma if the separator is `;`. A Brazilian spreadsheet would take 1.5 for the first of May. */
 function written(cell: string | number, separator: string): string {
   return typeof cell === 'number' && separator === ';' ? String(cell).replace('.', ',') : String(cell)
 }
@@ -33,14 +33,17 @@ export function parseCsv(text: string, separator: ',' | ';' | '\t' = ','): strin
   return rows.map(({ cells }) => cells)
 }
 
-/** @returns `line` counts from 1; `openQuote` is the line of a quote that is not closed: nothing after it was read */
+/**
+ * Parses CSV into rows, whose `line` counts from 1. If a quote is not closed, `openQuote` is its line, and the rows
+ * after it are missing.
+ */
 export function parseRows(
   text: string,
   separator: ',' | ';' | '\t' | '|',
 ): { readonly rows: { readonly line: number; readonly cells: string[] }[]; readonly openQuote?: number } {
   const { CsvError, parse } = csvParser()
   const rows: { line: number; cells: string[] }[] = []
-  // The library counts a CRLF inside quotes as two lines.
+  // Count the lines here, because csv-parse counts a CRLF inside quotes as two lines.
   let line = 1
   const take = ({ record: cells, raw }: { record: string[]; raw: string }) => {
     if (cells.some((cell) => isUnclosed(cell, raw, separator))) throw new CsvError('CSV_QUOTE_NOT_CLOSED', '')
@@ -57,7 +60,7 @@ export function parseRows(
       relax_column_count: true,
       trim: true,
       raw: true,
-      // The types of the library do not know the form that `raw` gives.
+      // The types of csv-parse lack the form of record that the option `raw` gives.
       on_record: take as never,
     })
     return { rows }
@@ -67,7 +70,10 @@ export function parseRows(
   }
 }
 
-/** If a closing quote is missing, the library ends the cell at the next opening quote, and so joins cells or lines. */
+/**
+ * Returns true if a cell lacks its closing quote. csv-parse ends such a cell at the next opening quote, and so joins
+ * cells or lines.
+ */
 function isUnclosed(cell: string, raw: string, separator: string): boolean {
   const isJoined = cell.startsWith('"') && (cell.includes(separator) || /[\r\n]/.test(cell))
   return isJoined && !raw.includes(`"${cell.split(/[\r\n]/, 1)[0]!.replaceAll('"', '""')}`)

@@ -19,11 +19,13 @@ export type { DocumentRow }
 export interface DocumentInput {
   readonly label: string
   readonly chunks: AsyncIterable<Uint8Array>
-  /** A program writes it, so each line has its end. */
+  /**
+   * True if the input is the output of a program. A last line without a line end then means that the output broke off.
+   */
   readonly isPipe: boolean
-  /** Of a folder or a regular file. With it, an archive need not fit into memory. */
+  /** The path, if the input is a folder or a regular file. An archive with a path need not fit into memory. */
   readonly path?: string | undefined
-  /** It does the same for an upload. */
+  /** Random access to an uploaded file, so that an uploaded archive need not fit into memory. */
   readonly source?: Source
   readonly isFolder?: boolean
 }
@@ -35,20 +37,26 @@ export interface DocumentListOptions extends TableOptions {
 
 /** An application's documents: tables, one for each database, or the XML files of invoices. The content tells the format. */
 export class DocumentList {
-  /** Of the one that is being read. */
+  /** The name of the input file that is being read. */
   label = ''
   rows = 0
-  /** Those among `rows` that may come from the query or from a spreadsheet: empty ones, and those of totals. */
+  /**
+   * How many of the counted rows are empty or hold totals. The query may have returned them, or a spreadsheet may have
+   * added them.
+   */
   emptyRows = 0
-  /** The last row that looks like one of totals. */
+  /** The file and line of the last row that looks like a row of totals. */
   totals: { readonly label: string; readonly line: number } | undefined
-  /** Each one has the end that its program writes after the last row. */
+  /** True if every table ends with the footer or border that its query tool prints after the last row. */
   isComplete = true
-  /** False: there are invoices or a workbook. No query has counted them. */
+  /**
+   * True if all inputs are tables of text. False if some are invoice files or workbooks, whose rows no query has
+   * counted.
+   */
   isText = true
   isInvoices = false
   groups: readonly InvoiceGroup[] = []
-  /** Which invoices were read, and what was left out. */
+  /** Notes for the user on which invoices were read, and what was left out. */
   readonly notes: Sentence[] = []
   /** Warnings about repeated numbers, and about options that had no effect. `read` fills this list. */
   readonly warnings: Sentence[] = []
@@ -136,7 +144,10 @@ export class DocumentList {
     this.notes.push(...(this.#reader?.notes ?? []))
   }
 
-  /** Returns whether it is a table. The rows of invoices are known only after the last file. */
+  /**
+   * Reads one file, and returns true if it is a table. Only a table yields rows here, because the rows of invoices are
+   * known only after the last file.
+   */
   async *#readFile({
     label,
     chunks: stream,
@@ -153,7 +164,8 @@ export class DocumentList {
       if (table === undefined) return false
       this.#hasWorkbook ||= format !== 'other'
       const hasEnd = yield* this.#tableRows(table, label, isPipe)
-      // A workbook has no such end, and a cell with an error reads like an empty one.
+      // A workbook never counts as complete: it has no footer with a count of rows, and a cell with an error reads like
+      // an empty one.
       this.isComplete &&= hasEnd
       return true
     } finally {
@@ -161,7 +173,10 @@ export class DocumentList {
     }
   }
 
-  /** Its libraries are loaded only now. The field `browser` of package.json keeps them out of the pages. */
+  /**
+   * Loads the reader of archives, invoices and workbooks at its first use. The field `browser` of package.json keeps
+   * its libraries out of the pages.
+   */
   async #fileReader(): Promise<FileReader> {
     this.isText = false
     const { FileReader } = await import('./documents/file-reader.ts')
@@ -178,7 +193,8 @@ export class DocumentList {
   ): AsyncGenerator<readonly DocumentRow[], boolean> {
     const { output, table } = yield* this.#tables.read(chunks, label, isPipe)
     if (output.rows === 0 && !output.isComplete) throw refusal('empty')
-    // A query names the sequence in each of its rows, so there an empty row is none of them.
+    // If the table has a column of sequence names, the query fills it in every row. So a spreadsheet has added the
+    // empty rows.
     const added = table?.has('sequence') && !output.isComplete ? output.emptyRows : 0
     this.rows += output.rows - added
     this.emptyRows += output.emptyRows - added

@@ -1,8 +1,8 @@
 import { UsageError } from './usage-error.ts'
 
 /**
- * An error in words for people. Wrong arguments come with the way to `--help`. What has a code of ours, or of the system
- * (`EACCES`), says itself what is wrong; the rest is a defect of the program, and comes with its stack.
+ * Formats an error for people. A usage error points to `--help`. An error with a code of ours or of the system, such as
+ * `EACCES`, shows its message. Any other error is a bug, and shows its stack.
  *
  * @param command as it is typed, such as `npm run bench`
  */

@@ -2,20 +2,20 @@ import { createSocket, type Socket } from 'node:dgram'
 import { createServer } from 'node:net'
 
 /**
- * The system takes the source ports of outgoing connections from a range above these. A port in that range may be taken
- * while the program that listened there starts again, and a dial of a closed one can end up connected to itself.
+ * The ports to choose from. They lie below the system's range for outgoing connections. In that range, a port may be
+ * taken while its server restarts, and a dial of a closed port can connect to itself.
  */
 const range = { from: 12_000, to: 31_000 }
 const ATTEMPTS_MAX = 200
 const CLAIMS_MAX = 256
 
 /**
- * A port is unused before its program starts, and while that program is down. So that no other process chooses it then,
- * this one holds the UDP port of the same number. These are the newest claims; they end with the process.
+ * The UDP sockets that reserve the most recently chosen TCP ports, by binding the same numbers. They keep other
+ * processes from choosing a port while its server is not running.
  */
 const claims: Socket[] = []
 
-/** TCP ports of loopback that nobody uses just now, and that no other caller gets while this process lives. */
+/** Returns TCP ports of loopback that are unused, and that no other caller gets while this process lives. */
 export async function freePorts(count: number): Promise<number[]> {
   const ports: number[] = []
   while (ports.length < count) ports.push(await freePort())
@@ -30,7 +30,7 @@ async function freePort(): Promise<number> {
   throw new Error(`no free port found between ${range.from} and ${range.to} in ${ATTEMPTS_MAX} attempts`)
 }
 
-/** Keeps `freePorts` of all processes from this port. False if one of them has it already. */
+/** Reserves a port, so that `freePorts` returns it in no process. Returns false if it is reserved already. */
 export function claimPort(port: number): Promise<boolean> {
   return new Promise((resolve) => {
     const socket = createSocket('udp4').unref()
@@ -42,7 +42,7 @@ export function claimPort(port: number): Promise<boolean> {
   })
 }
 
-/** Whether a program could listen there on loopback. */
+/** Returns true if a program could listen on this TCP port of loopback. */
 export function isPortFree(port: number): Promise<boolean> {
   return new Promise((resolve) => {
     const server = createServer()

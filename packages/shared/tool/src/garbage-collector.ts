@@ -2,8 +2,9 @@ import { PerformanceObserver } from 'node:perf_hooks'
 import { getHeapSpaceStatistics, setFlagsFromString } from 'node:v8'
 
 /**
- * An option of Node. During a full collection V8's threads work for seconds, and the usual four would leave the main thread a fifth
- * of two cores. They must not have a lower priority, because the main thread waits for them.
+ * The option of Node that gives V8 one helper thread. During a full garbage collection, the usual four would leave the
+ * main thread a fifth of two cores for seconds. A lower priority would not help, because the main thread waits for
+ * them.
  */
 export const V8_POOL_OPTION = '--v8-pool-size=1'
 /**
@@ -22,7 +23,8 @@ const LARGE_OLD_SPACE_BYTES = 128 * 2 ** 20
 export function tuneGarbageCollector(): void {
   // Under light load, V8 lets the heap grow by only 8 MiB, so a leader would have a full collection every 20 s.
   setFlagsFromString('--heap-growing-percent=100')
-  // A collection of young objects takes as long as there are survivors. While the ledger grows, all of them survive.
+  // Collect young objects early. Such a collection takes longer the more objects survive, and all of them do while the
+  // ledger grows.
   setFlagsFromString('--minor-gc-task-trigger=20')
   promotePagesOnlyInLargeHeap()
 }

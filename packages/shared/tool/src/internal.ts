@@ -1,4 +1,4 @@
-// Only for the other packages of this project.
+// The exports that only the other packages of this project may use.
 
 export { describeColumn } from './columns/questions.ts'
 export {

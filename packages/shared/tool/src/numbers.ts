@@ -1,7 +1,7 @@
 import { UsageError } from './usage-error.ts'
 
 /**
- * The number that an option was given, within bounds (both included); undefined if the option was not given.
+ * Parses an option's value as a number from `min` to `max`. Returns undefined if the option was not given.
  *
  * @throws UsageError
  */
@@ -16,7 +16,7 @@ export function number(option: string, text: string | undefined, min: number, ma
   return text === undefined ? undefined : within(option, text, Number.isFinite, 'number', min, max)
 }
 
-/** As `number`; a whole one. */
+/** Parses an option's value as a whole number from `min` to `max`. @throws UsageError */
 export function wholeNumber(option: string, text: string, min: number, max?: number): number
 export function wholeNumber(
   option: string,

@@ -3,8 +3,8 @@ import { dirname, join, resolve, sep } from 'node:path'
 import { UsageError } from './usage-error.ts'
 
 /**
- * Refuses a file that could not be written when the work is done: nobody runs something for an hour to learn at its end
- * that the folder is not there. Makes and changes nothing.
+ * Checks before a long run that its output file can be written, so that a missing folder does not show only at the end.
+ * It creates and changes nothing.
  *
  * @param option by which the file was named, such as `--json`
  * @param file undefined if it was not given
@@ -24,7 +24,7 @@ export function checkWritable(option: string, file: string | undefined): void {
 }
 
 /**
- * Makes a folder for what comes later, with those that it is in, and refuses one in which nothing could be written.
+ * Creates an output folder with its parents, and checks that files can be written in it.
  *
  * @param option by which the folder was named, such as `--histories`
  * @param folder undefined if it was not given

@@ -1,15 +1,15 @@
 import { linkSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, resolve } from 'node:path'
 
-/** A file that says which process owns something; left behind by a dead process, it counts for nothing. */
+/** A lock file that names the process that owns a resource. The lock file of a dead process is ignored. */
 export interface ProcessLock {
   release(): void
 }
 
-/** A millisecond each. */
+/** Limit on the attempts to take a lock. An attempt waits a millisecond if another process is removing a stale lock. */
 const ATTEMPTS_MAX = 2_000
 
-/** The locks that this process has. */
+/** The paths of the lock files that this process holds. */
 const taken = new Set<string>()
 
 /** Takes the lock, or returns the id of the living process that has it. */
@@ -21,7 +21,7 @@ export function takeProcessLock(path: string): ProcessLock | number {
   try {
     for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
       try {
-        // A link appears with its content: nobody ever reads a lock that is half written.
+        // A hard link appears with its whole content, so nobody reads a half-written lock file.
         linkSync(draft, file)
         taken.add(file)
         return {
@@ -45,14 +45,15 @@ export function takeProcessLock(path: string): ProcessLock | number {
 
 function livingOwner(file: string): number | undefined {
   const owner = readOwner(file)
-  // One's own number, and not taken here: in a container every first process has the same one.
+  // A lock file with this process's id is stale unless this process took it. In a container, each start may get the
+  // same id.
   const isStale = owner === process.pid && !taken.has(resolve(file))
   return owner !== undefined && !isStale && isAlive(owner) ? owner : undefined
 }
 
 /**
- * Removes what a dead process left. Only one process at a time may do this, and it looks again: another one may have removed
- * the old lock meanwhile, and taken its own.
+ * Removes the lock file of a dead process. A second lock file (`.turn`) lets only one process do this at a time. That
+ * process checks the owner again, because another one may have replaced the stale lock with its own.
  */
 function removeStale(file: string, draft: string): void {
   const turn = `${file}.turn`
@@ -60,7 +61,7 @@ function removeStale(file: string, draft: string): void {
     linkSync(draft, turn)
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code !== 'EEXIST') throw error
-    // It takes a moment only, unless its process ended in that moment.
+    // Another process is removing the stale lock. Wait for it, and remove its `.turn` file if it has died.
     if (livingOwner(turn) === undefined) rmSync(turn, { force: true })
     Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 1)
     return
@@ -77,7 +78,7 @@ function readOwner(file: string): number | undefined {
     const [id = '', start = ''] = readFileSync(file, 'utf8').trim().split(' ')
     const owner = Number.parseInt(id, 10)
     if (!Number.isInteger(owner) || owner <= 0) return undefined
-    // After a power cut and a boot, another process may have its number.
+    // Compare the start times, because after a reboot another process may have the owner's id.
     const began = startOf(owner)
     return start !== '' && began !== '' && began !== start ? undefined : owner
   } catch {
@@ -85,10 +86,12 @@ function readOwner(file: string): number | undefined {
   }
 }
 
-/** When a process began, in ticks since the boot; empty: no such process, or a system that does not tell. */
+/**
+ * Returns the start time of a process in ticks since the boot. It is empty without such a process, or without /proc.
+ */
 export function startOf(pid: number): string {
   try {
-    // The name of its program may have spaces and parentheses.
+    // The fields follow the program's name, which may contain spaces and parentheses.
     const fields = readFileSync(`/proc/${pid}/stat`, 'utf8').split(') ').at(-1)!.split(' ')
     return fields[19] ?? ''
   } catch {
@@ -96,7 +99,7 @@ export function startOf(pid: number): string {
   }
 }
 
-/** Whether there is a process of this id, also of another user. */
+/** Returns true if a process with this id exists, even if it belongs to another user. */
 export function isAlive(pid: number): boolean {
   try {
     process.kill(pid, 0)

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs'
 
 const TICKS_PER_SECOND = 100
 
-/** User and system time of a process; `undefined` where it cannot be seen. */
+/** Returns the user and system CPU time of a process, or undefined if /proc does not show it. */
 export function cpuSecondsOf(pid: number | undefined): number | undefined {
   const text = pid === undefined ? undefined : procFile(`${pid}/stat`)
   if (text === undefined) return undefined
@@ -11,13 +11,16 @@ export function cpuSecondsOf(pid: number | undefined): number | undefined {
   return (Number(fields[11]) + Number(fields[12])) / TICKS_PER_SECOND
 }
 
-/** Runs, or waits for a processor; `false` where it cannot be seen. */
+/** Returns true if the process is running or waiting for a processor, and false if /proc does not show it. */
 export function isRunnable(pid: number | undefined): boolean {
   const text = pid === undefined ? undefined : procFile(`${pid}/stat`)
   return text?.charAt(text.lastIndexOf(')') + 2) === 'R'
 }
 
-/** proc(5): user, nice, system, idle, iowait, irq, softirq, steal; what another guest takes is not counted. */
+/**
+ * Returns the CPU time that the whole machine has used. Idle time, waits for I/O and time that other virtual machines
+ * took (steal) do not count.
+ */
 export function machineCpuSeconds(): number | undefined {
   const found = /^cpu +(.*)$/m.exec(procFile('stat') ?? '')
   if (found === null) return undefined
@@ -25,7 +28,7 @@ export function machineCpuSeconds(): number | undefined {
   return (user! + nice! + system! + irq! + softirq!) / TICKS_PER_SECOND
 }
 
-/** Only Linux has these. */
+/** Reads a file below /proc. Returns undefined if it is missing, as on systems other than Linux. */
 function procFile(name: string): string | undefined {
   try {
     return readFileSync(`/proc/${name}`, 'utf8')
@@ -34,7 +37,7 @@ function procFile(name: string): string | undefined {
   }
 }
 
-/** Resident memory of a process; `undefined` where it cannot be seen. */
+/** Returns the resident memory of a process, or undefined if /proc does not show it. */
 export function rssBytesOf(pid: number | undefined): number | undefined {
   const text = pid === undefined ? undefined : procFile(`${pid}/status`)
   const found = /^VmRSS:\s+(\d+) kB/m.exec(text ?? '')

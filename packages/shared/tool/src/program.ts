@@ -16,7 +16,7 @@ export { Exit }
  * await runMain(() => runProgram(() => program.parseAsync(args, { from: 'user' }), { name: 'greet', io, json, explain }))
  */
 
-/** What surrounds a program, so that tests can replace it. */
+/** A program's output streams, environment variables and clock. Tests replace them. */
 export interface ProgramIo {
   /** Output for programs: the data that was asked for. */
   readonly stdout: TextSink
@@ -33,7 +33,7 @@ export interface TextSink {
   readonly columns?: number | undefined
 }
 
-/** The surroundings of this process. */
+/** Returns the real output streams, environment variables and clock of this process. */
 export function programIo(): ProgramIo {
   return { stdout: process.stdout, stderr: process.stderr, env: process.env, now: () => Date.now() }
 }
@@ -53,7 +53,7 @@ class ArgumentHidingCommand extends Command {
   }
 }
 
-/** An empty program that shares nothing with another one. It throws where Commander would normally exit. */
+/** Creates a Commander program without commands. It throws where Commander would normally exit. */
 export function newProgram(
   io: ProgramIo,
   { name, about, version, words }: { name: string; about: string; version: string; words: HelpWords },
@@ -68,7 +68,7 @@ export function newProgram(
     .configureOutput({
       writeOut: (text) => io.stdout.write(foldFor(io.stdout, text)),
       writeErr: (text) => io.stderr.write(foldFor(io.stderr, text)),
-      // The one who runs the program says what is wrong, in the language and the form that was asked for.
+      // Commander prints no errors, because `runProgram` prints them in the user's language and output format.
       outputError: () => undefined,
       getOutHelpWidth: () => terminalWidth(io.stdout) ?? io.stdout.columns ?? HELP_WIDTH,
       getErrHelpWidth: () => terminalWidth(io.stderr) ?? io.stderr.columns ?? HELP_WIDTH,
@@ -93,18 +93,18 @@ export function helpTail(
   return sections.flatMap(([title, lines]) => ['', title, ...lines.map((line) => `  ${line}`)]).join('\n')
 }
 
-/** What a program says about an error, and how it ends. */
+/** The message that a program prints for an error, and its exit code. */
 export interface Explained {
-  /** Stable, for programs. */
+  /** The error's code. It is stable, so scripts may depend on it. */
   readonly code: string
   readonly text: string
   readonly detail: Readonly<Record<string, unknown>>
   readonly exitCode: number
-  /** A defect of the program: people see where it is. */
+  /** The stack trace to print, if the error is a bug in the program. */
   readonly stack?: string | undefined
 }
 
-/** These two mean the same in every program. */
+/** The exit codes for success and for a wrong command line, which all programs share. */
 const DONE = 0
 const USAGE = 2
 
@@ -114,7 +114,7 @@ export async function runProgram(
   options: {
     readonly name: string
     readonly io: ProgramIo
-    /** Whether errors are for programs. */
+    /** True to print an error as JSON. */
     readonly json: boolean
     readonly explain: (error: unknown) => Explained
     /** Puts what Commander says about a wrong command line into the user's language. */
@@ -144,7 +144,7 @@ function wrongLine({ message }: CommanderError, phrase: (english: string) => str
   return { code: 'USAGE', text, detail: {}, exitCode: USAGE }
 }
 
-/** Runs the program of this process. */
+/** Calls `run` with the arguments of this process, and sets the process's exit code to the result. */
 export async function runMain(run: (args: readonly string[]) => Promise<number>): Promise<void> {
   // It is not an error if the reader has gone away (`tranca doctor | head`), and the command keeps its exit code. A command
   // that runs until Ctrl-C is asked to stop, once.
@@ -153,7 +153,7 @@ export async function runMain(run: (args: readonly string[]) => Promise<number>)
     if (error.code !== 'EPIPE') throw error
     if (!isStopping) isStopping = process.emit('SIGINT', 'SIGINT')
   })
-  // Nobody reads the words for people any more: the work goes on, such as a command that runs under a lock.
+  // If the reader of standard error has gone away, the work must go on, such as a command that runs under a lock.
   process.stderr.on('error', () => {})
   process.exitCode = await run(process.argv.slice(2))
 }

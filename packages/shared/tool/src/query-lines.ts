@@ -9,31 +9,36 @@ export const RULE = /^(?=.*-)[-+|,;\s]+$/
 /** An error of the database that was written to the same stream as the rows. */
 export const FAILURE =
   /^(?:psql:.*?: *)?(?:ERROR?|FATAL|(?:Parse|Runtime) error|Error|Msg \d+|Mensagem \d+|(?:ORA|SP2)-\d+)\b/
-/** `psql -x`, `mysql -E` and `sqlite3 -line` print each value on a line of its own. */
+/**
+ * Matches the first line of the vertical output of `psql -x`, `mysql -E` or `sqlite3 -line`, which has one value in
+ * each line.
+ */
 export const VERTICAL = /^(?:[-+]+\[ \p{L}+ 1 \]|\*+ 1\. row \*|[a-z_]\w* = \w*$)/u
 /** The first line of `psql -H`, `mysql -X` or `sqlite3 -json`. */
 export const MARKUP = /^(?:<(?:table|tr|\?xml)\b|\[?\{")/i
 
-/** The tag of a statement without rows, a time, a remark, or a prompt. */
+/**
+ * Matches a query tool's status line: the tag of a statement without rows (`BEGIN`), a timing, a notice, or a prompt.
+ */
 const STATUS =
   /^(?:(?:BEGIN|START TRANSACTION|COMMIT|ROLLBACK|SET|RESET|LOCK TABLE)$|(?:Time|Tempo|Run Time|Elapsed|Decorrido|Completion time|Hor(?:a|ário) d[ae] conclusão|NOTICE|NOTA|WARNING|Warning|AVISO|Aviso): |SQL>)/
-/** What a tool says of its settings, such as `Timing is on.` */
+/** Matches a query tool's remark about its settings, such as `Timing is on.` */
 const REMARK = /^\p{Lu}\p{Ll}* [\p{L} ]+\.$/u
 const BOX = /[\u2500-\u257f]/g
 const TAB_SIZE = 8
 const NULL = /^(?:NULL|\\N|\(null\))$/i
 
-/** Such a line is no row, wherever it stands. */
+/** Returns true for a query tool's status line or remark, which is never a row of the result. */
 export const isStatus = (text: string): boolean => STATUS.test(text) || REMARK.test(text)
 
-/** The line with `-`, `|` and `+` for the characters that draw a box, and without the form feed that begins a page. */
+/** Replaces the characters that draw a box with `-`, `|` and `+`, and removes the form feed that begins a page. */
 export function plainLine(line: string): string {
   return line
     .replace(/^\f/, '')
     .replace(BOX, (character) => ('─━═'.includes(character) ? '-' : '│┃║'.includes(character) ? '|' : '+'))
 }
 
-/** SQL*Plus pads its columns with tabs. */
+/** Expands the tabs of a line to spaces, because SQL*Plus pads its columns with tabs. */
 export function withoutTabs(line: string): string {
   if (!line.includes('\t')) return line
   return line
@@ -41,7 +46,7 @@ export function withoutTabs(line: string): string {
     .reduce((left, part) => left + ' '.repeat(TAB_SIZE - (left.length % TAB_SIZE)) + part)
 }
 
-/** Without the marks that keep a value a text: `="0001"` for spreadsheets, and `'0001'` of `sqlite3 -quote`. */
+/** Removes the quotes that mark a value as text: `="0001"` for spreadsheets, and `'0001'` of `sqlite3 -quote`. */
 export function unquoted(cell: string): string {
   const text = cell.trim()
   return text[0] === '=' || text[0] === "'" ? text.replace(/^="(.*)"$|^'(.*)'$/, '$1$2') : text

@@ -64,23 +64,31 @@ const { say } = catalog(
 )
 
 export interface QueryColumns<Column extends string> {
-  /** For each column, its titles in lower case and without accents. */
+  /** For each column, a pattern that matches its titles in lower case and without accents. */
   readonly titles: Readonly<Record<Column, RegExp>>
-  /** The column that is needed, and its usual title. An output of one column may have any title, or none. */
+  /**
+   * The column that the output must have. `mainTitle` is its usual title. An output of only one column may have any
+   * title, or none.
+   */
   readonly main: NoInfer<Column>
   readonly mainTitle: string
   /** Titles that name the main column only if no other title does. */
   readonly otherMainTitles?: RegExp
   /** The titles that are also known by their first letters: SQL*Plus cuts a title to the width of its column. */
   readonly wholeTitles?: readonly string[]
-  /** Whether the first line of such an output is a value, and no title. */
+  /**
+   * Returns true if the text is a value of the main column. This tells whether an output of one column has a line of
+   * titles.
+   */
   isValue(text: string): boolean
   /**
    * If set, the input need not be the output of an SQL query. It may also be an ERP's report, with arbitrary column
    * titles, group headings and totals. A report's row is returned as an array `cells`, instead of with named columns.
    */
   readonly report?: {
-    /** They name the main column only if no line has one of its other titles. */
+    /**
+     * A report's titles for the main column. They count only if no line has one of the titles that a query would use.
+     */
     readonly mainTitles: RegExp
     /** The title of the main column, if a person has named it. */
     readonly chosenTitle: string | undefined
@@ -88,7 +96,7 @@ export interface QueryColumns<Column extends string> {
   }
 }
 
-/** None of these titles names the main column, or several do. */
+/** The error for a line of column titles in which no title names the main column, or several do. */
 class UnclearTitles extends SentenceError {
   readonly titles: readonly string[]
 
@@ -98,7 +106,7 @@ class UnclearTitles extends SentenceError {
   }
 }
 
-/** A column that the output does not have is absent. NULL is ''. */
+/** One row of a query's result. A column that the output lacks is absent, and NULL is an empty string. */
 export type QueryRow<Column extends string> = {
   readonly line: number
   /**
@@ -109,30 +117,33 @@ export type QueryRow<Column extends string> = {
   readonly headings?: HeadingValues
 } & Readonly<Partial<Record<Column, string>>>
 
-/** `mysql -v` repeats each statement between two such lines. */
+/** The line of dashes that `mysql -v` prints above and below each statement that it echoes. */
 const ECHO_RULE = '-'.repeat(14)
 /** What `mysql -vv` says of a statement without rows. */
 const NO_ROWS = /^(?:Empty set|Query OK)\b/
 const BORDER = /^\+-[-+]*\+\s*$/
-/** A number, an amount or a date. A line with one is no line of titles. */
+/** Matches a cell with a number, an amount or a date. A line with such a cell is not a line of column titles. */
 const FIGURE = /^[^\p{L}\d]*\d\P{L}*$/u
 const separators = [';', ',', '\t', '|'] as const
-/** Lines that one cell in quotes may have. */
+/** Limit on the lines of one quoted cell. */
 const QUOTED_LINES_MAX = 10_000
 const SHOWN_MAX = 40
 const MESSAGE_MAX = 120
 
 interface Layout<Column extends string> {
-  /** The line of the titles; undefined: there is none. */
+  /** The text of the line with the column titles, or undefined if the output has none. */
   readonly header: string | undefined
   readonly count: number
   readonly places: readonly (readonly [Column, number])[]
-  /** Undefined: the cells are as `split` finds them. Otherwise it is CSV. */
+  /**
+   * The separator if the output is CSV, whose cells may be quoted. Otherwise it is undefined, and `split` finds the
+   * cells.
+   */
   readonly separator?: (typeof separators)[number]
   split(line: string): string[]
-  /** How a complete output ends, if it always has an end. */
+  /** What follows the last row of a complete output, if the query tool always prints something there. */
   readonly end?: 'footer' | 'border'
-  /** Of columns with a fixed width. */
+  /** The width of each column, if the columns have fixed widths. */
   readonly widths?: readonly number[]
 }
 
@@ -142,9 +153,12 @@ interface Layout<Column extends string> {
  */
 export class QueryOutput<Column extends string> {
   rows = 0
-  /** Those among `rows` that a spreadsheet may have added: all their cells are empty, or they have a report's totals. */
+  /**
+   * How many of the counted rows a spreadsheet may have added: rows with only empty cells, and rows with a report's
+   * totals.
+   */
   emptyRows = 0
-  /** The last row with a cell such as `Total`. It may be a row that a spreadsheet has added. */
+  /** The line of the last row with a cell such as `Total`. A spreadsheet may have added that row. */
   totalsLine: number | undefined
   /** Titles of the columns that are not read. */
   unused: readonly string[] = []
@@ -158,17 +172,23 @@ export class QueryOutput<Column extends string> {
   readonly #totals = new TotalRows()
   #chosenTitle: string | undefined
   #layout: Layout<Column> | undefined
-  /** Rows since the titles or the last footer. */
+  /** The count of rows since the last line of column titles or the last footer. */
   #uncounted = 0
-  /** Rows before those titles that no footer has counted: earlier pages, or another query. */
+  /**
+   * The count of rows above the last line of column titles that no footer has counted. They belong to earlier pages or
+   * to another query.
+   */
   #earlier = 0
-  /** The last line since the end of the result that was taken for a message of the tool. */
+  /** The number of the last line after the end of a result that was taken for a message of the query tool. */
   #messageLine: number | undefined
-  /** Empty lines among the rows. */
+  /** The count of empty lines among the rows of an output of one column. Each may be a NULL. */
   #blanks = 0
   #isEnded = false
   #hasUncounted = false
-  /** Of `mysql -v`: a statement is being repeated, its count is awaited, or has come. Undefined: another output. */
+  /**
+   * The state of the current statement in the output of `mysql -v`: it is being echoed, its count of rows is awaited
+   * (`open`), or that count has come. Undefined for other outputs.
+   */
   #statement: 'echoed' | 'open' | 'counted' | undefined
 
   constructor(columns: QueryColumns<Column>) {
@@ -176,14 +196,16 @@ export class QueryOutput<Column extends string> {
     this.#chosenTitle = columns.report?.chosenTitle
   }
 
-  /** The program that wrote the output has marked its end, so no row is missing. */
+  /** True if the query tool has marked the end of its output, so that no row is missing. */
   get isComplete(): boolean {
     const isEnded = this.#statement === undefined ? this.#isEnded : this.#statement === 'counted'
     return isEnded && !this.#hasUncounted && this.#earlier === 0
   }
 
   /**
-   * @param isPipe a program wrote it, so each line has its end
+   * Yields the rows of the output in batches.
+   *
+   * @param isPipe true if a program writes the input, so that a last line without a line end means that it broke off
    * @throws SentenceError, FileError
    */
   async *read(
@@ -235,7 +257,10 @@ export class QueryOutput<Column extends string> {
     return hasNoRows ? '' : line
   }
 
-  /** @returns `taken`: the other lines begin with a quote that is not closed yet */
+  /**
+   * Turns lines into rows, and returns how many lines it has `taken`. The remaining lines begin with a quote that is
+   * not closed yet.
+   */
   async #take(lines: readonly string[], first: number): Promise<{ rows: QueryRow<Column>[]; taken: number }> {
     const begin = this.#layout === undefined ? await this.#findOrChooseLayout(lines, first) : 0
     const { separator, split } = this.#layout!
@@ -258,11 +283,14 @@ export class QueryOutput<Column extends string> {
     return { rows, taken: parsed.openQuote === undefined ? lines.length : begin + parsed.openQuote - 1 }
   }
 
-  /** Takes note of the lines around the rows. */
+  /**
+   * Returns true if the line may be a row. For a line of titles, a border or a footer, it updates the counts and
+   * returns false.
+   */
   #isRow(text: string, line: number): boolean {
     const { header, end, count } = this.#layout!
     if (text === '') {
-      // In an output of one column, this may be a NULL.
+      // In an output of one column, an empty line may be a row with NULL.
       if (count === 1 && !this.#isEnded) this.#blanks += 1
       return false
     }
@@ -275,7 +303,8 @@ export class QueryOutput<Column extends string> {
     }
     if (/^[-+|]/.test(text) && RULE.test(text)) {
       if (end === 'border' && this.#uncounted > 0) this.#isEnded = true
-      // Only a border comes before its titles.
+      // A line of dashes below a supposed message shows that the message was the titles of another result. Only a box
+      // also has such a line above its titles.
       if (end !== 'border' && this.#messageLine !== undefined)
         throw new SentenceError(say('otherTitles', { line: this.#messageLine }))
       return false
@@ -294,7 +323,10 @@ export class QueryOutput<Column extends string> {
     return false
   }
 
-  /** After the end of a result, a tool may say anything in words. Rows after such words would have unknown titles. */
+  /**
+   * Returns true if a line after the end of a result is a message of the query tool. Rows after such a line are
+   * refused, because it may have been their column titles.
+   */
   #isMessage(text: string, cells: readonly string[], line: number): boolean {
     const { count, places, separator } = this.#layout!
     if (FAILURE.test(text)) throw new SentenceError(say('failed', { line, text: text.slice(0, MESSAGE_MAX) }))
@@ -350,7 +382,7 @@ export class QueryOutput<Column extends string> {
    */
   #kindOf(cells: readonly string[]): 'heading' | 'footer' | undefined {
     const { separator, header } = this.#layout!
-    // Only query tools write the other forms.
+    // Only CSV can be a report. Boxes, fixed widths and the separator `|` come from query tools.
     if (this.#columns.report === undefined || separator === undefined || separator === '|') return undefined
     const { mainAt } = this.header
     const kind = header === undefined ? undefined : this.headings.read(cells, mainAt)
@@ -377,7 +409,10 @@ export class QueryOutput<Column extends string> {
     const ofQueries = chosen === undefined ? [titles[main], otherMainTitles] : []
     const ofReports =
       chosen === undefined ? report?.mainTitles : { test: (title: string) => title === chosen }
-    /** For a report's titles: a line that names the main column, and then the one with the most cells. */
+    /**
+     * The best candidate so far for a report's line of column titles. A line that names the main column ranks first,
+     * then the one with the most cells.
+     */
     let likeliest: (TitleLine & { readonly rank: number }) | undefined
     for (const [at, header] of lines.slice(0, TITLE_LINES_MAX).entries()) {
       if (header.length > TITLE_LINE_LENGTH_MAX || header.trim() === '' || RULE.test(header)) continue
@@ -445,7 +480,7 @@ export class QueryOutput<Column extends string> {
     })
   }
 
-  /** Where each column is. Empty: these are not the titles, because the main column is missing. */
+  /** Returns the position of each known column among the titles. The result is empty if the main column is missing. */
   #placesOf(
     texts: readonly string[],
     form: Form,
@@ -501,7 +536,9 @@ function csvForm(separator: (typeof separators)[number]): Form {
   return { separator, split: (line) => line.split(separator) }
 }
 
-/** The ways in which a line may be one of titles, the most likely first. */
+/**
+ * Returns the table formats that a line of column titles and the line below it may belong to, the most likely first.
+ */
 function formsOf(header: string, below: string): Form[] {
   if (BORDER.test(below)) return [{ end: 'border', split: (line) => line.trim().slice(1, -1).split('|') }]
   const isRuled = RULE.test(below) && below.startsWith('-')
@@ -521,7 +558,10 @@ function formsOf(header: string, below: string): Form[] {
   return separators.toSorted((a, b) => counts(b) - counts(a)).map(csvForm)
 }
 
-/** Columns with spaces between them: as wide as the dashes under their titles, or one space apart (`sqlcmd -W`). */
+/**
+ * Returns a function that splits a row whose cells are separated by spaces. The cells are as wide as the dashes under
+ * their titles, or one space apart (`sqlcmd -W`).
+ */
 function splitterOf(rule: string): Form['split'] {
   const begins = [...rule.matchAll(/-+/g)].map(({ index }) => index)
   if (begins.length === 1) return (line) => [line]

@@ -1,4 +1,7 @@
-/** Numbers from a seed (sfc32): the same on every run and every machine. Not for secrets. */
+/**
+ * A generator of pseudo-random numbers (sfc32). A seed gives the same numbers on every machine. Do not use it for
+ * secrets.
+ */
 export class Random {
   #a: number
   #b: number
@@ -12,7 +15,7 @@ export class Random {
     for (let i = 0; i < 12; i++) this.#next()
   }
 
-  /** 0 <= x < 1 */
+  /** Returns a number that is at least 0 and less than 1. */
   fraction(): number {
     return this.#next() / 0x1_0000_0000
   }
@@ -48,7 +51,7 @@ export class Random {
     return taken
   }
 
-  /** One of the names, by weight. */
+  /** Picks a key of the map, with a probability in proportion to its weight. */
   weighted(weights: ReadonlyMap<string, number>): string {
     let total = 0
     for (const weight of weights.values()) total += weight
@@ -62,7 +65,7 @@ export class Random {
     return last
   }
 
-  /** Times between events that happen on average every `mean`. */
+  /** Returns a random time until the next event, for independent events that are `mean` apart on average. */
   exponential(mean: number): number {
     return -Math.log(1 - this.fraction()) * mean
   }
@@ -71,7 +74,7 @@ export class Random {
     return Uint8Array.from({ length: count }, () => this.below(256))
   }
 
-  /** Another stream: what one part draws does not move what another part draws. */
+  /** Returns an independent generator, so that the draws of one part of a program do not change those of another. */
   fork(): Random {
     return new Random(this.#next() * 0x10_0000 + (this.#next() & 0xf_ffff))
   }
@@ -87,8 +90,8 @@ export class Random {
 }
 
 /**
- * The seed of a random test: `TRANCA_SEED`, or 1. So each run gives the same result, and `npm run hunt` finds by this call
- * the files that it repeats with new seeds.
+ * Returns the seed of a random test: `TRANCA_SEED`, or else 1, so that each run gives the same result. `npm run hunt`
+ * repeats the files that call this function with new seeds.
  */
 export function testSeed(given: string | undefined = process.env.TRANCA_SEED): number {
   if (given === undefined || given === '') return 1
@@ -96,7 +99,10 @@ export function testSeed(given: string | undefined = process.env.TRANCA_SEED): n
   throw new RangeError(`TRANCA_SEED=${given}: expected a whole number of at most 10 digits`)
 }
 
-/** Seeds in a row, from `testSeed()` on. `TRANCA_SEEDS` replaces the count, or names a range such as `1..500`. */
+/**
+ * Returns consecutive seeds, from `testSeed()` on. `TRANCA_SEEDS` replaces the count, or names a range such as
+ * `1..500`.
+ */
 export function testSeeds(count: number, given: string | undefined = process.env.TRANCA_SEEDS): number[] {
   const [, from, last] = /^(?:(\d{1,10})\.\.)?(\d{1,10})$/.exec(given || String(count)) ?? []
   const first = from === undefined ? testSeed() : Number(from)

@@ -3,20 +3,23 @@ import { catalog, SentenceError } from './sentences.ts'
 
 /** One line of a table below its titles. A column that the table does not have is ''. */
 export interface TableRow<Column extends string> {
-  /** As an editor counts, from 1. */
+  /** The row's line number in the file, from 1. */
   readonly line: number
   readonly cells: Readonly<Record<Column, string>>
 }
 
-/** A table with its line of titles, for a reader that checks what {@link readTable} leaves out. */
+/**
+ * A table with all its column titles and cells, for a caller that also checks the columns that {@link readTable} leaves
+ * out.
+ */
 export interface TitledTable<Column extends string> {
-  /** The line of the titles, from 1. */
+  /** The number of the line with the column titles, from 1. */
   readonly line: number
   /** All titles in their order: as written, and in lower case without accents. */
   readonly titles: readonly { readonly text: string; readonly plain: string }[]
-  /** Where each column is, from 0. */
+  /** The position of each column, from 0. */
   readonly places: ReadonlyMap<Column, number>
-  /** `all`: every cell of the line. */
+  /** The rows below the titles. `all` has every cell of a row, also those of unknown columns. */
   readonly rows: readonly (TableRow<Column> & { readonly all: readonly string[] })[]
 }
 
@@ -38,7 +41,10 @@ const { say } = catalog(
 export class TableError extends SentenceError {
   override readonly name = 'TableError'
 
-  /** `titles`: no line has any of them. `column`: this one is missing. `quote`: a quote is not closed. `cells`: the line or the table has more than this. */
+  /**
+   * What is wrong with the table. `titles`: no line has a known title. `column`: the column `value` is missing.
+   * `quote`: a quote is not closed. `cells`: a line or the table has more cells than `value`.
+   */
   readonly problem: 'titles' | 'column' | 'quote' | 'cells'
   readonly line: number
   readonly value: string
@@ -116,11 +122,16 @@ export function readTitledTable<Column extends string>(
   }
 }
 
-/** As many columns as a spreadsheet has. An empty cell is one byte in the file, and costs thirty in memory. */
+/**
+ * Limit on the cells of a line, which is the number of columns of a spreadsheet. An empty cell takes one byte in the
+ * file, but thirty in memory.
+ */
 const LINE_CELLS_MAX = 16_384
 const TABLE_CELLS_MAX = 2_500_000
 
 /**
+ * Refuses a table that has too many cells in one line or in all, before parsing it could fill the memory.
+ *
  * @param first the number of the text's first line
  * @throws TableError
  */
@@ -139,12 +150,18 @@ export function checkCells(text: string, separator: string, first: number): void
   }
 }
 
-/** A title in quotes may contain the separator. A line above the titles may have quotes of any kind. */
+/**
+ * Splits a line that may hold column titles. A quoted title may contain the separator. If the quotes do not match, they
+ * count as text.
+ */
 export function titlesIn(line: string, separator: Separator | '|'): string[] {
   return (line.includes('"') ? parseRows(line, separator).rows[0]?.cells : undefined) ?? line.split(separator)
 }
 
-/** Where the titles are looked for. Without these limits, a wrong file would be refused only after minutes. */
+/**
+ * Limits on the lines that are searched for the column titles. Without them, a wrong file would be refused only after
+ * minutes.
+ */
 export const TITLE_LINES_MAX = 200
 export const TITLE_LINE_LENGTH_MAX = 16_384
 
@@ -161,11 +178,14 @@ export function plainTitle(cell: string): string {
     .toLowerCase()
 }
 
-/** Spreadsheets mark a text that looks like a number or a formula with an apostrophe; so does `formatCsv`. */
+/**
+ * Removes the leading apostrophe with which spreadsheets and `formatCsv` mark a text that looks like a number or a
+ * formula.
+ */
 export const asTyped = (cell: string): string => cell.trim().replace(/^'(?=[=+\-@'\d])/, '')
 
 /**
- * The lines of a list that may have no titles. Its separator is the one that most lines have first.
+ * Reads the cells of a list that may have no column titles. Its separator is the one that comes first in most lines.
  *
  * @throws TableError
  */

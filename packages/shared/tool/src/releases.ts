@@ -1,19 +1,19 @@
 // The releases of Tranca. Tests, drills and benchmarks read this table; see "Releases" in docs/internals/contract.md.
 
 export interface Release {
-  /** Also the name of its folders in `testdata/releases`. */
+  /** The release's commit, which is also the name of its folders in `testdata/releases`. */
   readonly commit: string
-  /** The first three releases have none. */
+  /** The version number. The first three releases have none. */
   readonly version?: string
-  /** Its feature level. */
+  /** The highest feature level that the release supports. */
   readonly level: number
-  /** The format of its directories. */
+  /** The format version of the release's data directories. */
   readonly format: number
-  /** The letters of its ledger's tables. */
+  /** The one-letter names of the tables in the release's ledger. */
   readonly tables: string
 }
 
-/** The oldest one comes first. */
+/** All releases, the oldest first. */
 export const releases: readonly Release[] = [
   { commit: 'ee55d78', level: 1, format: 1, tables: 'abcdefghiklmnopqrstuvwx' },
   { commit: '9e11c363', level: 3, format: 2, tables: 'DGILPQRSUVabcdefghijklmnopqrstuvwxyz' },
@@ -55,7 +55,10 @@ export const releases: readonly Release[] = [
   },
 ]
 
-/** The parts of a release's record, each with the level of the first release that has it. */
+/**
+ * The kinds of test data that are recorded from each release, each with the feature level of the first release that has
+ * it.
+ */
 const firstLevels = {
   storage: 1,
   vendor: 1,
@@ -68,7 +71,7 @@ const firstLevels = {
   'random-logs': 3,
 }
 
-/** The releases that must have this part of the record. */
+/** Returns the releases for which this kind of test data must be recorded. */
 export function releasesWith(part: keyof typeof firstLevels): Release[] {
   return releases.filter(({ level }) => level >= firstLevels[part])
 }
@@ -76,11 +79,11 @@ export function releasesWith(part: keyof typeof firstLevels): Release[] {
 /** The folder, from the root, with the copy of the last release's manual and the list of its exceptions. */
 export const LAST_MANUAL = 'packages/shared/tool/testdata/last-manual'
 
-/** The content of `copy.json.gz` in that folder. */
+/** The copy of the last release's manual, as `copy.json.gz` holds it. */
 export interface ManualCopy {
   readonly version: string
   /** The headings and code blocks of each page that has a block, by the page's path. */
   readonly pages: Record<string, string>
-  /** For each kind, such as `python`: the names that the manual teaches, each with one of its pages. */
+  /** For each interface, such as `python`: the names that the manual teaches, each with one page that uses it. */
   readonly names: Record<string, Record<string, string>>
 }

@@ -3,7 +3,7 @@ import { formatError } from './format-error.ts'
 import { UsageError } from './usage-error.ts'
 
 export interface Tool<O extends Options> extends ArgumentRules<O> {
-  /** The script of the root's package.json that starts it: `npm run NAME`. */
+  /** The name of the script in the root's package.json that starts the program: `npm run NAME`. */
   readonly name: string
   /** What `--help` prints. */
   readonly usage: string

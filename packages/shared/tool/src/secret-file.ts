@@ -5,9 +5,14 @@ import { win32 } from 'node:path'
 
 export const MODE_SECRET = 0o600
 
-/** The system and the administrators. They are given by number, because their names depend on the language of Windows. */
+/**
+ * The security ids of Windows's system account and of its administrators. Their names would depend on the language of
+ * Windows.
+ */
 export const WINDOWS_ADMINISTRATORS = ['*S-1-5-18', '*S-1-5-32-544'] as const
-/** Whoever owns the file: the user who made it, or the account of the service for its own backups. */
+/**
+ * The security id that stands for a file's owner: the user who made it, or the service's account for its own backups.
+ */
 const OWNER = '*S-1-3-4'
 const options = { timeout: 30_000, windowsHide: true } as const
 
@@ -26,7 +31,10 @@ export function writeNewFile(file: string, text: string, mode: number, { flush =
   }
 }
 
-/** Does the same for a file that was just opened with this mode, and does not block a member. */
+/**
+ * On Windows, closes a new secret file to other users by an access list. It is asynchronous, so that it does not block
+ * a member.
+ */
 export async function protectNewFile(file: string, mode: number): Promise<void> {
   if (!needsAccessList(mode)) return
   const error = await new Promise<Error | null>((resolve) =>
@@ -48,13 +56,16 @@ function needsAccessList(mode: number): boolean {
 }
 
 function accessCommand(file: string): [program: string, args: string[]] {
-  // By its whole path: Windows would look in the current folder first.
+  // Run icacls by its whole path, because Windows would look in the current folder first.
   const program = win32.join(process.env.SystemRoot ?? 'C:\\Windows', 'System32', 'icacls.exe')
   const grants = [...WINDOWS_ADMINISTRATORS, OWNER].map((account) => `${account}:F`)
   return [program, [win32.resolve(file), '/inheritance:r', '/grant:r', ...grants, '/q']]
 }
 
-/** A USB stick or a share may take no access list. That must stop neither a backup nor the recovery file. */
+/**
+ * Warns that a secret file got no access list. A USB stick or a share may support none, and that must not stop a backup
+ * or the recovery file.
+ */
 function warnOpen(file: string, reason: string): void {
   const message = `${file}: icacls failed (${reason}). Everybody who may read its folder can read this secret`
   process.emitWarning(message, { code: 'TRANCA_ACCESS_LIST' })

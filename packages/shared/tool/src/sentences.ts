@@ -15,7 +15,7 @@ export { shellWord, shellWordFor, unescapeArguments }
 
 type Value = string | number | Sentence | readonly (string | Sentence)[]
 type Values = Readonly<Record<string, Value | undefined>>
-/** Translates a finished English sentence that stands in a value. */
+/** Translates an English sentence that arrived as plain text in a value, without its code. */
 type Translate = (english: string) => string
 type Render = (language: Language, translate: Translate) => string
 
@@ -23,7 +23,9 @@ export class Sentence {
   readonly code: string
   readonly values: Values
   readonly in: Render
-  /** Of its catalog. It keeps the codes of several catalogs apart where sentences travel as data. */
+  /**
+   * The prefix of the sentence's catalog. It keeps the codes of several catalogs apart when sentences are sent as data.
+   */
   readonly prefix: string
 
   constructor(code: string, values: Values, render: Render, prefix = '') {
@@ -33,7 +35,7 @@ export class Sentence {
     this.prefix = prefix
   }
 
-  /** The same sentence, with a change to its text in every language. */
+  /** Returns a copy of the sentence whose text goes through `change` in every language. */
   map(change: (text: string) => string): Sentence {
     const render: Render = (language, translate) => change(this.in(language, translate))
     return new Sentence(this.code, this.values, render, this.prefix)
@@ -44,7 +46,10 @@ export class Sentence {
   }
 }
 
-/** The message is English. The sentence is not enumerable, so logs do not repeat it. */
+/**
+ * An error whose `sentence` can be shown in either language, while its `message` is English. The sentence is not
+ * enumerable, so logs do not repeat it.
+ */
 export class SentenceError extends Error {
   declare readonly sentence: Sentence | undefined
 
@@ -56,7 +61,10 @@ export class SentenceError extends Error {
 
 const PLACEHOLDER = /\{(\w+)(?::([^{}]+))?\}/g
 
-/** How values are written: `moment` is for `{endMs:moment}`, `plain` for a placeholder without a format, `missing` for no value. */
+/**
+ * The functions that format the values of placeholders: `moment` for `{endMs:moment}`, `plain` for a placeholder
+ * without a format, and `missing` for an absent value.
+ */
 export type Formats = Readonly<Record<string, (value: string | number, name: string) => string>>
 
 /**
@@ -93,7 +101,7 @@ type Names<Text> = Text extends `${string}{${infer Name}}${infer Rest}`
   ? (Name extends `${infer Bare}:${string}` ? Bare : Name) | Names<Rest>
   : never
 type Differing<A, B> = Exclude<Names<A>, Names<B>> | Exclude<Names<B>, Names<A>>
-/** The codes of the first language, each with the same placeholders. */
+/** The type that a translated catalog must have: the codes of the first language, each with the same placeholders. */
 type Translation<First, Second> = {
   [Code in keyof First | keyof Second]: Code extends keyof First & keyof Second
     ? [Differing<First[Code], Second[Code]>] extends [never]
@@ -112,11 +120,14 @@ export interface Catalog<Texts> {
   readonly texts: Texts
   readonly prefix: string
   readonly say: Saying<Texts, Sentence>
-  /** For places that take only a finished sentence, such as the wire. */
+  /** Returns a code's English text, for places that take only a string, such as a field of the protocol. */
   readonly english: Saying<Texts, string>
 }
 
-/** In a text, `{name:said}` and `{name:clauses}` may be finished English from somebody who sends no codes. */
+/**
+ * Creates a catalog of sentences from their texts in both languages. The value of `{name:said}` or `{name:clauses}` may
+ * be plain English from a sender without codes, and is then translated if possible.
+ */
 export function catalog<const En extends Record<string, string>, const PtBr>(
   en: En,
   ptBr: PtBr & NoInfer<Translation<En, PtBr>>,
@@ -138,7 +149,7 @@ export function catalog<const En extends Record<string, string>, const PtBr>(
 export interface SentenceData {
   readonly code: string
   readonly values: Readonly<Record<string, unknown>>
-  /** In English, for a reader that does not know the code. */
+  /** The sentence in English, for a reader that does not know its code. */
   readonly text: string
 }
 
@@ -181,7 +192,10 @@ export function sentenceOf(data: SentenceData, catalogs: readonly AnyCatalog[]):
   return new Sentence(data.code, values, () => data.text)
 }
 
-/** Longer texts are not in a catalog, and would take long to compare. */
+/**
+ * Limit on the length of a text that is looked up in the catalogs. No catalog has a longer one, and matching it would
+ * be slow.
+ */
 const LENGTH_MAX = 512
 
 /** The inverse of `english`: finds the code and values of a finished sentence. The text with the most fixed characters wins. */

@@ -1,4 +1,5 @@
-// The commands that texts suggest. People paste them, and clients choose the names in them.
+// Quotes the arguments of the commands that messages suggest. People paste those commands into a shell, and clients
+// choose the names in them.
 
 import { ownPlatform } from './system-advice.ts'
 
@@ -7,14 +8,20 @@ type Given = Readonly<Record<string, unknown>>
 const FLAGS = { company: '--company', branch: '--branch', period: '--period', namespace: '-n' } as const
 const REQUEST = ['user', 'group', 'company', 'host', 'units', 'installation']
 
-/** Even in double quotes, cmd.exe or PowerShell acts on these. PowerShell drops the quotes when it calls tranca.cmd. */
+/**
+ * Matches the characters that cmd.exe or PowerShell interprets even in double quotes. PowerShell drops the quotes when
+ * it calls tranca.cmd.
+ */
 const ACTIVE_ON_WINDOWS = /["“”„$`%!&|<>^\p{Cc}]/u
 const TO_ESCAPE = new RegExp(`${ACTIVE_ON_WINDOWS.source}|\\{`, 'gu')
 const ESCAPE = /\{U\+([\dA-F]{4})\}/g
-/** Follows a word with escapes. Without it, a word always means itself. */
+/**
+ * The option that marks the word before it as containing escapes such as `{U+0026}`. An unmarked word is taken
+ * literally.
+ */
 const ESCAPED = '--escaped'
 
-/** A word that the shells of this system pass on as it is. */
+/** Quotes a word for the shells of the system on which this process runs. */
 export function shellWord(word: string): string {
   return shellWordFor(ownPlatform(), word)
 }
@@ -23,12 +30,15 @@ export function shellWord(word: string): string {
 export function shellWordFor(platform: string | undefined, word: string): string {
   if (/^[\w.:/-][\w.:/=,@-]*$/.test(word)) return word
   if (platform === 'win32') return windowsWord(word)
-  // A Linux machine may give advice for a member on Windows.
+  // A Windows path gets double quotes, because a Linux machine may give advice for a member on Windows.
   if (/^[A-Za-z]:(?:\\[\p{L}\d_ .()-]+)+$/u.test(word)) return `"${word}"`
   return `'${word.replaceAll("'", "'\\''")}'`
 }
 
-/** cmd.exe knows only double quotes. No quoting protects `P&D` in both shells, so it becomes `"P{U+0026}D" --escaped`. */
+/**
+ * Quotes a word for both cmd.exe and PowerShell. No quoting protects `P&D` in both shells, so it becomes `"P{U+0026}D"
+ * --escaped`.
+ */
 function windowsWord(word: string): string {
   const quoted = (text: string) => `"${text.replace(/\\+$/, '$&$&')}"`
   if (!ACTIVE_ON_WINDOWS.test(word)) return quoted(word)
@@ -47,7 +57,7 @@ export function unescapeArguments(args: readonly string[]): string[] {
 }
 
 /**
- * The options that lead a command to the same place, each after a space. An option without a value is left out.
+ * Writes values as options of a suggested command, such as ` --branch 01 -n shop`. An empty value is left out.
  *
  * @param what `scope`: company, branch, period and namespace; or the name of one of them. `request`: who asks for a license.
  */

@@ -1,12 +1,18 @@
 // Texts and examples are written with the commands and paths of Linux. This is the one place that has those of Windows.
 
 const FOLDER = 'C:\\ProgramData\\Tranca'
-/** It gives the service its rights to all files, creates its tasks, and starts it. It can be repeated. */
+/**
+ * The command that gives the Windows service its rights to all files, creates its tasks, and starts it. It can be
+ * repeated.
+ */
 const INSTALL = `tranca service install --config ${FOLDER}\\node.yml`
 
 const PATH = /\/(?:etc|var\/lib)\/tranca((?:\/[\w-]+(?:\.\w+)?)*)/g
 
-/** In the order in which they apply. Each command works in PowerShell and in cmd.exe. */
+/**
+ * The replacements that turn advice for Linux into advice for Windows, in the order of use. Each command works in
+ * PowerShell and in cmd.exe.
+ */
 const onWindows: readonly (readonly [linux: RegExp, windows: string])[] = [
   [/systemctl enable --now tranca-site/g, 'tranca site run'],
   [/systemctl enable --now tranca(?:-alarm\.timer)?(?![\w-])/g, INSTALL],
@@ -28,7 +34,7 @@ const onWindows: readonly (readonly [linux: RegExp, windows: string])[] = [
   [/\bsó (?:o )?root\b/g, 'só um administrador'],
 ]
 
-/** As Node names it. A browser has none. */
+/** Returns `process.platform`, or undefined in a browser. */
 export function ownPlatform(): string | undefined {
   return globalThis.process?.platform
 }

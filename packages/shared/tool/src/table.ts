@@ -2,7 +2,7 @@ import { displayWidth, fold } from './fold.ts'
 
 export interface Column {
   readonly title: string
-  /** Numbers are aligned to the right. */
+  /** The alignment of the column's cells. Use `right` for numbers. Default: `left`. */
   readonly align?: 'left' | 'right'
 }
 
@@ -22,7 +22,7 @@ const GAP = '  '
 /** The minimum width of a column whose sentences are wrapped. A narrower column is hard to read. */
 const FOLDED_WIDTH_MIN = 20
 
-/** Columns of plain text, two spaces apart, each line ended; no line longer than its content. */
+/** Formats a table as plain text, with two spaces between the columns and none at the end of a line. */
 export function formatTable(columns: readonly Column[], rows: Rows): string {
   return aligned(columns, rows, (text) => [...text].length)
 }
@@ -89,9 +89,9 @@ function widthsOf(columns: readonly Column[], rows: Rows, widthOf: (text: string
   )
 }
 
-/** Control characters in foreign names must not reach the terminal. */
+/** Escapes the control characters of a text, so that a name from a client or a file cannot control the terminal. */
 export function printable(text: string): string {
-  // biome-ignore lint/suspicious/noControlCharactersInRegex: these are what is looked for
+  // biome-ignore lint/suspicious/noControlCharactersInRegex: the pattern must match control characters
   return text.replace(/[\u0000-\u001f\u007f-\u009f\u2028\u2029]/g, (character) => {
     return `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`
   })

@@ -6,7 +6,7 @@ import { ReadStream } from 'node:tty'
 import { Exit } from './exit.ts'
 import { foldFor } from './fold.ts'
 
-/** As shells have it for a program that Ctrl-C has ended. */
+/** The exit code that shells report for a program that Ctrl-C has ended. */
 const INTERRUPTED = 130
 const SOCKET_WAIT_MS = 2_000
 
@@ -20,10 +20,10 @@ export async function ask(question: string): Promise<string> {
   return answerOf(terminal, question)
 }
 
-/** The same, for what nobody may read over the shoulder. */
+/** Asks the user for a secret at the terminal, without showing what is typed. */
 export async function askSecret(question: string): Promise<string> {
   process.stderr.write(foldFor(process.stderr, question))
-  // The terminal shows what is written to the output: here, nothing.
+  // Readline echoes the typed characters to its output, so it gets an output that discards them.
   const silent = new Writable({ write: (_chunk, _encoding, done) => done() })
   const terminal = createInterface({ input: process.stdin, output: silent, terminal: true })
   try {
@@ -33,7 +33,9 @@ export async function askSecret(question: string): Promise<string> {
   }
 }
 
-/** The same while standard input brings data. A process without a terminal of its own gets an empty answer. */
+/**
+ * Asks the user at the terminal while standard input carries data. A process without a terminal gets an empty answer.
+ */
 export async function askBesidePipe(question: string): Promise<string> {
   let input: ReadStream
   try {
@@ -44,7 +46,10 @@ export async function askBesidePipe(question: string): Promise<string> {
   return answerOf(createInterface({ input, output: process.stderr }), question).finally(() => input.destroy())
 }
 
-/** Whether standard input has at least one byte. A pipe may wait for a slow query, but a parent's socket may stay silent for ever. */
+/**
+ * Returns true if standard input has at least one byte. It waits for a pipe as long as a slow query takes, but only
+ * briefly for a socket, which a parent process may leave silent.
+ */
 export async function hasInput(): Promise<boolean> {
   const { stdin } = process
   if (stdin.isTTY) return false
@@ -63,9 +68,10 @@ export async function hasInput(): Promise<boolean> {
 }
 
 async function answerOf(terminal: Interface, question: string): Promise<string> {
-  // Some versions of Node leave the question open when the terminal closes, others reject it.
+  // Node rejects the question after Ctrl-C or Ctrl-D, but leaves it open when the input ends.
   const closed = new Promise<never>((_, reject) => {
-    // Later, because a last line without an end comes together with the close.
+    // Reject only in the next turn of the event loop, because an answer without a line end arrives together with the
+    // close.
     terminal.once('close', () => setImmediate(reject, new Exit(INTERRUPTED)))
   })
   closed.catch(() => {})

@@ -1,7 +1,10 @@
 export const TOTALS = /^(?:grand |sub-? ?)?(?:totals?|totais|soma|sum)(?: geral)?:?$/i
-/** Such as `Total de notas: 72`. */
+/** Matches the start of a longer label of totals, such as `Total de notas: 72`. */
 const LONG_TOTALS = /^(?:sub-? ?)?total(?: geral)?(?: ?:| d[aeo]s? | of )/i
-/** After 1 and 2, the next number is also their sum. */
+/**
+ * The minimum count of rows before a number can be taken for their sum. After the documents 1 and 2, the next number is
+ * also their sum.
+ */
 const SUMMED_MIN = 3
 
 /** Finds the rows of totals in a report. A customer may be named Total too, so the word alone is not enough. */
@@ -10,7 +13,10 @@ export class TotalRows {
   #sum = 0
   #isWordData = false
 
-  /** Call it for each row, with its first cell that is not empty, and the cell of the document's number. */
+  /**
+   * Returns true if a row holds totals. Call it for each row in order, with the row's first cell that is not empty, and
+   * the cell of its document number.
+   */
   isTotal(first: string, number: string): boolean {
     const value = Number(number.replace(/[.,](?=\d{3})|[.,]0+$/g, ''))
     if (TOTALS.test(first) || LONG_TOTALS.test(first)) {

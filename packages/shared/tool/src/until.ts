@@ -1,7 +1,10 @@
 import { setTimeout as delay } from 'node:timers/promises'
 
 export interface UntilOptions {
-  /** The default only ends what hangs: a cluster takes a minute to start where ten programs want each core. */
+  /**
+   * How long to wait. The default is five minutes, because a cluster can take a minute to start on an overloaded
+   * machine.
+   */
   readonly timeoutMs?: number | undefined
   readonly pollMs?: number | undefined
   readonly signal?: AbortSignal | undefined
@@ -13,7 +16,7 @@ export class NotInTimeError extends Error {
 }
 
 /**
- * Looks until `look` returns something else than `undefined` or `false`, and returns that. For tests and drills.
+ * Calls `look` repeatedly until it returns neither `undefined` nor `false`, and returns that value. For tests and drills.
  *
  * @throws NotInTimeError that names `what`
  */

@@ -15,11 +15,11 @@ export interface CommandFailure {
 }
 
 export interface CommandOptions {
-  /** Kills the program and the processes that it has started. */
+  /** The signal whose abort kills the program and the processes that it has started. */
   readonly signal: AbortSignal
   readonly input?: string
   readonly keepsErrors?: boolean
-  /** Gives the program the lowest CPU priority. */
+  /** True to give the program the lowest CPU priority. */
   readonly isBackground?: boolean
 }
 

@@ -15,11 +15,14 @@ const HARMLESS_TITLE = words(
     'transportadora?|carrier|usuario|user|data|dt|date|dia|day|hora|time|mes|month|vencimento|^emissao$|' +
     'valor|vlr?|total|amount|value|price|preco|desconto|discount|base|icms|ipi|iss|pis|cofins|tax|qtde?|quantidade|quantity|peso|weight|volume',
 )
-/** Titles that are harmless in most reports, but may also describe the issuer. The document numbers decide then. */
+/**
+ * Column titles that are harmless in most reports, but may also describe the issuer. Such a column is in doubt only if
+ * its values separate the document numbers into ranges.
+ */
 const LIKELY_HARMLESS_TITLE = words(
   'nome|name|razao|tp\\.? ?emis|de emissao|uf|cidade|municipio|city|bairro|cep|cfop|natureza|pagamento|pagto|payment|parcela|frete|pedido|order|produto|product|numero|number|nota|invoice|documento|sequence|sequencia',
 )
-/** Titles of a name that may be the issuer's. That is likely if few names share many rows. */
+/** Titles of a column of names. The names are likely to be issuers if a few of them fill many rows. */
 const NAME_TITLE = words('nome|name|razao')
 const ISSUERS_MAX = 3
 const ROWS_OF_ISSUER_MIN = 5
@@ -34,7 +37,10 @@ const DATE =
 const AMOUNT = /^[-(]?(?:R?\$ ?)?-?\d[\d.,]*[.,]\d\d(?:\d\d)?[)%]?$/
 /** A column with more distinct values than this is unlikely to hold an invoice's status, series or model. */
 const CODES_MAX = 12
-/** A column with more values than this, of which most rows have their own, holds no status, series or model either. */
+/**
+ * A column is unlikely to hold a status, series or model if it has more distinct values than this, and most rows have
+ * their own value.
+ */
 const DISTINCT_MIN = 6
 const HINTED = ['status', 'series', 'model', 'issuer', 'branch', 'item'] as const
 

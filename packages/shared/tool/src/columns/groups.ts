@@ -9,7 +9,7 @@ import { refusal, say } from './texts.ts'
  * such a value only in the first row of its group, or in merged cells. In other tables, the row really has none.
  */
 export class Groups {
-  /** What a person has answered during this run. */
+  /** The meaning of empty cells, if a person has given it during this run. */
   answer: EmptyCells | undefined
   readonly #titles: readonly string[]
   readonly #places: Places
@@ -42,7 +42,8 @@ export class Groups {
     const beginnings = columns.map(beginningsOf)
     for (const [at, role] of roles.entries()) {
       const cells = columns[at]!
-      // A group may repeat the value of the group above it if another column begins a group in the same row.
+      // A report that prints a value only in the first row of its group may still print the same value again, if
+      // another column begins a new group in that row.
       const isGrouped =
         beginnings[at]!.has(0) &&
         cells.includes('') &&

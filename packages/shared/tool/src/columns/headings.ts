@@ -11,8 +11,8 @@ const NEXT_LABEL = /(?<=:.*\S)\s+(?=\p{Lu}[\p{L}.]+ ?:)/u
 const COUNT =
   /^(?:(?:sub-? ?)?tota(?:l|is)|soma|sum|quantidade|qtde?|count|number of|(?:numero|n[º°]) de)(?![a-z])/
 /**
- * A heading without a colon, such as `SÉRIE 2`. It counts only if it stands alone in its line. A company needs its code,
- * because its name may head every page.
+ * Matches a group heading without a colon, such as `SÉRIE 2`, which must stand alone in its line. `Empresa` must be
+ * followed by a code, because the company's name may head every page.
  */
 const BARE_LABEL =
   /^[-*= ]*(s[ée]rie|series|modelo?|filial|branch|empresa(?= +\d)|emitente|estabelecimento|loja) +([^\s:].*?)[-*= ]*$/iu
@@ -32,7 +32,7 @@ export class Headings {
    */
   readonly above = new Map<string, string>()
 
-  /** The first two different groups that lines of totals name, for each role. */
+  /** For each role, such as the series, the first two different groups that lines such as `Total da série 2` name. */
   readonly totals = new Map<Role, Set<string>>()
 
   readAbove(cells: readonly string[]): void {
@@ -65,7 +65,7 @@ export class Headings {
       word === 'serie' ? 'series' : word === 'model' ? word : 'branch',
       new Set(),
     )
-    // What follows a colon is usually the sum, and no part of the group's name.
+    // In a line of totals, the text after a colon is usually the sum, and no part of the group's name.
     const name = group.split(':')[0]!
     if (groups.size < 2 && !first.includes(`: ${name}`)) groups.add(name)
   }

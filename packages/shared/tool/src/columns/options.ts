@@ -27,8 +27,8 @@ export interface TableOptions extends ReaderOptions {
   /** What an empty cell means in a column of companies, branches, series, models or issuers. */
   readonly emptyCells?: EmptyCells | undefined
   /**
-   * Shows a person the columns of a table before its rows are read. After each answer, it is called again. It returns
-   * undefined to leave the open questions to `ask`.
+   * Shows a person the columns of a table before its rows are read, and is called again after each answer. Returns
+   * undefined to leave the remaining questions to the callback `ask`.
    */
   readonly review?: ((table: TableColumns) => Promise<ColumnAnswer | undefined>) | undefined
   /**

@@ -51,7 +51,8 @@ export function doubtRefusal(doubts: readonly ColumnDoubt[]): SentenceError {
   return refusal('doubtAdvice', {
     columns: doubts.map(describeColumn),
     use: likely.length > 0 ? likely : say('anyRole'),
-    // A column whose title or values suggest a role is left out of the options to copy, unless it is the only kind.
+    // The message suggests `--ignore-column` only for columns without a likely role, unless every column in doubt has
+    // one.
     ignore: (doubts.some((one) => one.role === undefined)
       ? doubts.filter((one) => one.role === undefined)
       : doubts

@@ -13,7 +13,7 @@ export type NumberingRole = (typeof NUMBERINGS)[number]
 export const GROUPED = ['company', 'branch', ...NUMBERINGS] as const satisfies Role[]
 export type GroupedRole = (typeof GROUPED)[number]
 
-/** What an empty cell of such a role means: the value of the row above, or that the row has no value. */
+/** The meanings that an empty cell of a company, branch or series can have: the value of the row above, or no value. */
 export const EMPTY_CELLS = ['above', 'empty'] as const
 export type EmptyCells = (typeof EMPTY_CELLS)[number]
 
@@ -141,7 +141,10 @@ export function modelOf(cell: string): string | undefined {
   )
 }
 
-/** Where the parts of an invoice's access key are. `numbering` is the issuer, the model and the series together. `kind` is `tpEmis`. */
+/**
+ * The start and end of each part of an invoice's access key. `numbering` is the issuer, the model and the series
+ * together, and `kind` is `tpEmis`.
+ */
 const KEY_PARTS = {
   issuer: [6, 20],
   model: [20, 22],

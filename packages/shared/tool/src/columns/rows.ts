@@ -53,7 +53,10 @@ export interface Reading {
   readonly words: StatusWords
   /** The series, model and issuer to keep. Rows of another one are left out. */
   readonly wanted: Readonly<Partial<Record<NumberingRole, string | undefined>>>
-  /** True for a first look at the first rows, which neither asks about status words nor refuses a mixture. */
+  /**
+   * True while the table's first rows are only examined to choose its columns. Unknown status words and mixed series
+   * then raise no question or error.
+   */
   readonly isTrial: boolean
 }
 
@@ -73,14 +76,19 @@ export class DocumentRows {
   kept = 0
   /** How many rows were left out because they have another series, model or issuer. */
   readonly leftOut: Record<NumberingRole, number> = { series: 0, model: 0, issuer: 0 }
-  /** The different series, models or issuers that a trial has found in one counter, each with one of its cells. */
+  /**
+   * The different series, models or issuers that the first rows have within one counter. Each normalized code maps to
+   * one of its cells.
+   */
   readonly mixtures = new Map<NumberingRole, Map<string, string>>()
   readonly #reading: Reading
   readonly #options: TableOptions
   readonly #grouped: readonly GroupedRole[]
   readonly #numberings: readonly NumberingRole[]
   readonly #items = new Items()
-  /** The values of the current row. A role keeps its value while its cells are empty and mean "as above". */
+  /**
+   * The company, branch, series, model and issuer of the current row. A value stays while empty cells mean "as above".
+   */
   readonly #values: Partial<Record<GroupedRole, string>> = {}
   /** The series, model and issuer of the first document of each counter. */
   readonly #firsts = new Map<string, Partial<Record<GroupedRole, string>>>()

@@ -62,7 +62,7 @@ export class StatusWords {
   close(): void {
     const unknown = [...this.#unknown].slice(0, NAMED_MAX)
     if (unknown.length === 0) return
-    // The options name no state, because people copy such an example without checking it.
+    // The suggested `--status` options leave the state open, because people copy an example without checking it.
     throw refusal('wordAdvice', {
       words: unknown.map(([word, place]) => describe(word, place)),
       options: unknown.map(([word]) => say('wordOption', { word: excerpt(word) })),

@@ -36,7 +36,10 @@ const STATUS_TITLE =
 const DOCUMENT_NAME = /^(?:nf-?e|nfc-?e|ct-?e|nf|nota(?: fiscal)?) /
 /** Titles under which a bare number is a status code of the tax authority, and not a code of the ERP. */
 const CODE_TITLE = /cstat|sefaz/
-/** The tax authority's lowest code of a rejection. An ERP's own codes, such as 100, 200 and 300, would read as such. */
+/**
+ * The tax authority's lowest status code of a rejection. An ERP's own codes, such as 200 and 300, must not be taken for
+ * rejections.
+ */
 const REJECTION_CODE_MIN = 200
 const VOIDED_CODE = '102'
 

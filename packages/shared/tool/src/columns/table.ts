@@ -196,7 +196,10 @@ export class Table {
     return this.#counters.filter(({ name }) => name === this.#options.name)
   }
 
-  /** Returns true for the company or the branch if the sequence has counters, and none of them has one. */
+  /**
+   * Returns true if the role is the company or the branch, and all existing counters of the sequence have that field
+   * empty.
+   */
   #isUncounted(role: Role): boolean {
     const own = role === 'company' || role === 'branch' ? this.#ownCounters.map((one) => one[role]) : []
     return own.length > 0 && own.every((code) => code === '')
@@ -258,7 +261,8 @@ export class Table {
     }
     const [role, found] = this.rows.mixtures.entries().next().value ?? []
     if (role === undefined) return this.#askDoubts()
-    // The choice would apply to all rows, so it is offered only if the files are compared with one sequence.
+    // A chosen series, model or issuer would apply to all rows, so the choice is offered only if the files are compared
+    // with one sequence.
     if (name === undefined) return undefined
     const values = [...found!.values()].sort(new Intl.Collator('en', { numeric: true }).compare)
     const title = excerpt(this.columns.taken[role]!)

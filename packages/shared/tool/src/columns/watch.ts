@@ -40,7 +40,7 @@ class Ranges {
 /** Collects, in bounded memory, what a column that is not read contains, and how its values divide the document numbers. */
 export class WatchedColumn {
   readonly at: number
-  /** The first distinct values. An invoice's access key is reduced to its issuer, model and series. */
+  /** The column's first distinct values. An invoice's access key is reduced to its issuer, model and series. */
   readonly values = new Set<string>()
   /** The first cell that speaks of a rejection or a voiding in a row that would count as a document. */
   contradiction: string | undefined
@@ -104,7 +104,10 @@ export class ColumnWatch {
     return this.#repeats >= REPEATS_MIN && this.#repeats * 10 >= this.rows
   }
 
-  /** A row without a number is watched too, because it may head a group of rows, such as the voided ones. */
+  /**
+   * Records one row of the table. A row without a document number counts too, because it may head a group of rows, such
+   * as the voided ones.
+   */
   add(counter: string, number: string, isDocument: boolean, cells: { cellAt(at: number): string }): void {
     if (number !== '') {
       this.rows += 1
@@ -124,7 +127,10 @@ export class ColumnWatch {
 
 export const digitsOf = (number: string): number => Number(number.replace(/\D/g, ''))
 
-/** Returns how many more rows a range has than numbers. */
+/**
+ * Returns by how many the rows of a range outnumber the document numbers in it. A positive result means repeated
+ * numbers.
+ */
 const surplusOf = ({ min, max, count }: Range): number => count - (max - min + 1)
 
 /**

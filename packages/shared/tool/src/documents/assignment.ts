@@ -6,24 +6,24 @@ const GROUPS_MAX = 500
 const COUNTERS_MAX = 2_000
 export const NAMED_MAX = 20
 
-/** All periods of one sequence, company and branch. */
+/** A counter to which a group of invoices can be assigned: one sequence, company and branch, with all its periods. */
 export type InvoiceCounter = Readonly<Record<'label' | 'sequence' | 'company' | 'branch', string>>
 
 /** The invoices of one CNPJ, model and series. */
 interface Group {
-  /** The key of its answer. */
+  /** The group's key in `Assignment.answers`. */
   readonly id: string
   readonly text: Sentence
 }
 
-/** How one run serves several counters. */
+/** The means to assign each group of invoices to a counter, when one run compares several counters. */
 export interface Assignment {
   readonly namespace: string
-  /** Undefined: the person has named the only one. */
+  /** Returns the counters to choose from, or undefined if the person has already named a single counter. */
   counters(): Promise<readonly InvoiceCounter[] | undefined>
-  /** The label of a counter by the id of its group, as said beforehand. */
+  /** The assignments that the person has given in advance: a counter's label by the id of a group of invoices. */
   readonly answers: Readonly<Record<string, string>>
-  /** Asks a person for the label of each group's counter. An empty one stands for none. */
+  /** Asks a person for the label of each group's counter. An empty label leaves that group out. */
   readonly ask?:
     | ((
         question: Sentence,
@@ -36,7 +36,12 @@ export interface Assignment {
 
 export const GROUP_PREFIX = 'invoices:'
 
-/** The groups that a person has given a counter. Nothing in an invoice names it. @throws SentenceError */
+/**
+ * Returns the groups of invoices that a person has assigned to a counter. A person must decide, because nothing in an
+ * invoice names its counter.
+ *
+ * @throws SentenceError
+ */
 export async function assign<Own extends Group>(
   groups: readonly Own[],
   counters: readonly InvoiceCounter[],

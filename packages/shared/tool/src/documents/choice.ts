@@ -8,12 +8,15 @@ const flags = { column: '--column', sheet: '--sheet', series: '--cnpj, --model, 
 
 type Topic = keyof typeof flags | { readonly text: Sentence; readonly flags: string }
 
-/** What a person has said beforehand about files that can be read in several ways. */
+/**
+ * The choices that a person has made in advance about files that can be read in several ways, such as the sheet to
+ * read.
+ */
 export type DocumentChoices = {
   readonly [Name in 'column' | 'sheet' | 'cnpj' | 'model' | 'series']?: string | undefined
 }
 
-/** Asks a person. It returns the position of the chosen option, or undefined without an answer. */
+/** Asks a person to choose among options. Returns the position of the chosen one, or undefined without an answer. */
 export type Ask = (question: Sentence, options: readonly (Sentence | string)[]) => Promise<number | undefined>
 
 /**
@@ -60,5 +63,5 @@ function unanswered<Option>(
 const topicOf = (about: Topic) =>
   typeof about === 'string' ? { text: say(about), flags: flags[about] } : about
 
-/** A text of a file, as a message may show it. */
+/** Shortens a text from a file and escapes its control characters, so that a message can show it. */
 export const excerpt = (text: string): string => printable(text.slice(0, TEXT_LENGTH_MAX))

@@ -17,7 +17,7 @@ import { sheets2003 } from './workbook-2003.ts'
 import { zipEntries } from './zip.ts'
 
 const PROGRESS_FILES = 5_000
-/** macOS keeps the attributes of `a.xml` in `._a.xml`. */
+/** Matches the name of an XML file, except names such as `._a.xml`, in which macOS keeps file attributes. */
 const XML_NAME = /(?:^|[/\\])(?!\._)[^/\\]*\.xml$/i
 /**
  * Unsupported file formats that are skipped without an error if the user also gives invoice files. Such a mix is usual
@@ -32,7 +32,10 @@ export interface ReaderOptions extends Choosing {
   readonly onProgress?: (progress: Sentence) => void
 }
 
-/** Reads all that is no table of text: folders, archives, invoices and workbooks. Only one file is open at each level. */
+/**
+ * Reads folders, archives, invoices and workbooks: every input that is not a table of text. Only one file is open at
+ * each level of nesting.
+ */
 export class FileReader {
   readonly invoices = new InvoiceIndex()
   readonly #options: ReaderOptions
@@ -48,13 +51,16 @@ export class FileReader {
    */
   #unread: { readonly label: string; readonly format: ForeignFormat } | undefined
 
-  /** @param onFile names the file that the next error is about */
+  /** @param onFile gets the name of each file before it is read, so that an error can name that file */
   constructor(options: ReaderOptions, onFile: (label: string) => void) {
     this.#options = options
     this.#onFile = (label) => onFile(printable(label))
   }
 
-  /** Returns a workbook as CSV. Anything else goes to `invoices`. */
+  /**
+   * Returns the chosen sheet of a workbook as CSV. For any other file, it adds the invoices to `invoices` and returns
+   * undefined.
+   */
   async readFile(
     label: string,
     format: Format,
@@ -79,7 +85,7 @@ export class FileReader {
   }
 
   async readFolder(folder: string): Promise<void> {
-    // The first pass only counts, so that a refusal is quick.
+    // Count the files before any is read, so that a folder with too many is refused quickly.
     for await (const _ of this.#filesIn(folder, 0)) checkCount('files', ++this.#found, limits.filesMax)
     for await (const { path, isFile } of this.#filesIn(folder, 0)) {
       this.#onFile(path)
@@ -115,7 +121,10 @@ export class FileReader {
     }
   }
 
-  /** A table beside invoices is a report about them, and would count them twice. */
+  /**
+   * Reads a file inside a folder or an archive. A workbook there is skipped, because it is probably a report about the
+   * same invoices.
+   */
   async #readInner(label: string, source: Source, depth: number): Promise<void> {
     const kind = await this.#readAny(label, source, depth)
     if (kind === undefined) return
@@ -128,14 +137,15 @@ export class FileReader {
    * workbook or has an unsupported format, the method adds nothing, and returns the name of the format.
    */
   async #readAny(label: string, source: Source, depth: number): Promise<UnreadFormat | undefined> {
-    // The caller's session needs its heartbeats.
+    // Yield to the event loop, so that the caller's session with the cluster can send its heartbeats.
     await setImmediate()
     if (++this.#read % PROGRESS_FILES === 0)
       this.#options.onProgress?.(say('progress', { count: this.#read }))
     const format = formatOf(await source.read(0, HEAD_SIZE), label)
     if (format === 'zip') return this.#readArchive(label, source, depth + 1)
     if (format === 'workbook2003') return format
-    // A crash leaves the newest invoice empty or cut off, and that one matters most.
+    // A file named `.xml` must be valid XML. A crash may leave the newest invoice empty or cut off, and skipping it
+    // would hide the highest number.
     const isXml = format === 'xml' || XML_NAME.test(label)
     if (!isXml && format !== 'other') return format
     const records = isXml ? invoiceRecords(await wholeOf(source, limits.xmlSizeMax)) : []

@@ -1,7 +1,7 @@
 import { legacyHookDecode } from '@exodus/bytes/encoding-lite.js'
 import { KIB } from '../saved/text.ts'
 
-/** Enough to tell the format. */
+/** How many bytes from a file's start are enough to tell its format. */
 export const HEAD_SIZE = 4 * KIB
 
 /**
@@ -17,7 +17,7 @@ const SIGNATURES: readonly (readonly [RegExp, Format])[] = [
   [/^504b(?:0304|0506)/, 'zip'],
   [/^25504446/, 'pdf'],
   [/^d0cf11e0/, 'binaryOffice'],
-  // These are rar, 7z, gzip, bzip2, xz, Zstandard, and the first part of a split zip.
+  // The signatures of rar, 7z, gzip, bzip2, xz, Zstandard, and the first part of a split zip.
   [/^(?:526172211a07|377abcaf|1f8b|425a683.3141|fd377a58|28b52ffd|504b0708)/, 'otherArchive'],
 ]
 /** The name of a zip's first entry follows a header of this size. */
@@ -57,12 +57,18 @@ export function formatOf(bytes: Uint8Array, name: string): Format {
   return ARCHIVE_NAME.test(name) && (text === '' || /[^\P{Cc}\s]/u.test(text)) ? 'otherArchive' : 'other'
 }
 
-/** The fields that count are ASCII, so a wrong accent in a name must not refuse an invoice. */
+/**
+ * Decodes an XML file, and replaces invalid bytes. The fields that are read from an invoice are ASCII, so a wrong
+ * accent in a name does no harm.
+ */
 export function decodeXml(bytes: Uint8Array): string {
   return legacyHookDecode(bytes).trimStart()
 }
 
-/** Reads the first bytes of a stream. The returned `chunks` still have them. */
+/**
+ * Detects the format of a stream from its first bytes. The returned `chunks` yield the whole stream, including those
+ * bytes.
+ */
 export async function sniff(
   source: AsyncIterable<Uint8Array>,
   name: string,

@@ -29,13 +29,13 @@ interface Tally {
   readonly conflicts: readonly number[]
   /** How many of `numbers` belong to an invoice. Numbers that the tax authority has voided or rejected do not count. */
   readonly invoices: number
-  /** Absent: the one that the whole run is about. */
+  /** The counter to which a person has assigned the series. It is absent if the run compares only one counter. */
   readonly counter?: InvoiceCounter
 }
 
 /** What a person needs to recognize a group of the company's own invoices. */
 export interface InvoiceGroup {
-  /** The same in each language. */
+  /** The issuer, model, series and last number of the group, in a text that needs no translation. */
   readonly label: string
   readonly isRead: boolean
   readonly counter?: InvoiceCounter | undefined

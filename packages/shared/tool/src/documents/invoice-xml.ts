@@ -62,7 +62,10 @@ export interface VoidingRecord extends Numbering {
 
 type Fields = ReadonlyMap<string, string>
 
-/** Elsewhere, `infNFe` only refers to a document, such as the cargo of a CT-e. */
+/**
+ * Matches the parent and name of an invoice's main element. Under another parent, `infNFe` only refers to an invoice,
+ * as in the cargo of a CT-e.
+ */
 const DOCUMENT = /^(?:NFe\/infNFe|CTe(?:OS|Simp)?\/infCte)$/
 const ANSWERS = new Set(['infProt', 'infEvento', 'infCanc', 'infInut'])
 const PARTY = /^(?:emit|dest|rem|exped|receb|toma|ide\/toma4)\/(?:CNPJ|CPF|idEstrangeiro)$/
@@ -96,7 +99,7 @@ export function invoiceRecords(bytes: Uint8Array): (InvoiceRecord | VoidingRecor
       else if (current !== undefined && path.at(-1) === 'infNFe') current.cargo += 1
     },
     text(path, text) {
-      // The items, `det`, are most of a file.
+      // Skip the invoice's items (`det`). They are most of a file, and say nothing about its number.
       if (
         current === undefined ||
         path.length > current.depth + FIELD_DEPTH_MAX ||

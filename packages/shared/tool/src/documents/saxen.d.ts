@@ -1,4 +1,4 @@
-/** The library has no types. This is the part that xml.ts uses. */
+/** Types for the part of the XML parser saxen that xml.ts uses. The library has none of its own. */
 declare module 'saxen' {
   export class Parser {
     on(

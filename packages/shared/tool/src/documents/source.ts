@@ -4,7 +4,7 @@ import { checkUnpacked } from './limits.ts'
 /** The bytes of a file, on a disk, in memory or in a browser. */
 export interface Source {
   readonly size: number
-  /** It returns less at the end of the file. */
+  /** Reads `length` bytes from `position`, or fewer at the end of the file. */
   read(position: number, length: number): Promise<Buffer>
 }
 

@@ -19,7 +19,11 @@ export interface XmlHandlers {
   close?(path: readonly string[]): void
 }
 
-/** The parser knows only the entities that XML itself defines, and loads nothing. @throws SentenceError */
+/**
+ * Parses XML and calls the handlers. It expands only the entities that XML itself defines, and loads no external file.
+ *
+ * @throws SentenceError
+ */
 export function parseXml(xml: Uint8Array | string, handlers: XmlHandlers): void {
   const decoded = typeof xml === 'string' ? xml.trimStart() : decodeXml(xml)
   const path: string[] = []

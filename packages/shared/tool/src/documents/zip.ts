@@ -17,9 +17,9 @@ const END_RECORD_SIZE = 22
 const TAIL_SIZE = 128 * KIB
 
 export interface ZipEntry {
-  /** Only for messages: nothing is written to a disk. */
+  /** The entry's path in the archive. It may be unsafe as a file name, so nothing is written to a disk under it. */
   readonly name: string
-  /** Unpacked. An entry that has more than it declares is refused as damaged. */
+  /** The unpacked size that the entry declares. An entry with another size is refused as damaged. */
   readonly size: number
   read(): Promise<Buffer>
 }
@@ -59,7 +59,10 @@ async function checkEnd(source: Source, zip: yauzl.ZipFile): Promise<void> {
     throw refusal('joinedZip')
 }
 
-/** The streams of the library do not check the sum, and cost more than the parsing of a small file. */
+/**
+ * Unpacks one entry and checks its CRC-32. The streams of yauzl skip that check, and take longer than parsing a small
+ * file.
+ */
 async function unpack(source: Source, zip: yauzl.ZipFile, entry: yauzl.Entry): Promise<Buffer> {
   const { compressedSize, uncompressedSize } = entry
   if (!entry.canDecodeFileData()) throw refusal('lockedZip')

@@ -1,4 +1,4 @@
 import { CsvError, parse } from 'csv-parse/browser/esm/sync'
 
-/** Pages get this module as `#csv-parser`: this build of the library needs nothing of Node.js. */
+/** Returns the build of csv-parse that needs nothing of Node.js. Pages get this module as `#csv-parser`. */
 export const csvParser = () => ({ CsvError, parse })

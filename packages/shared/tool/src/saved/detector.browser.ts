@@ -1,2 +1,2 @@
-/** Pages get this module as `#detector`. They download the library when a table needs it. */
+/** Loads jschardet in a page when a table needs it. Pages get this module as `#detector`. */
 export const loadDetector = () => import('jschardet')

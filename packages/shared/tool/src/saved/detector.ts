@@ -1,5 +1,5 @@
 import { createRequire } from 'node:module'
 import type * as Library from 'jschardet'
 
-/** The library takes much time and memory, and only tables need it, so it is loaded at its first use. */
+/** Loads jschardet at its first use, because it takes much time and memory, and only tables need it. */
 export const loadDetector = (): typeof Library => createRequire(import.meta.url)('jschardet')

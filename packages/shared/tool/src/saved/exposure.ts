@@ -9,7 +9,10 @@ export function isExposed({ mode, gid }: Pick<Stats, 'mode' | 'gid'>): boolean {
   return (mode & 0o007) !== 0 || ((mode & 0o070) !== 0 && !isOwnGroup(gid))
 }
 
-/** The commands of root read the files of the member, so they accept the member's group too. */
+/**
+ * Returns true if this process is in the group. Root also accepts the group of the member's service, because its
+ * commands read the member's files.
+ */
 function isOwnGroup(gid: number): boolean {
   return process.getgroups!().includes(gid) || (process.geteuid!() === 0 && gid === memberGroup())
 }
@@ -19,7 +22,7 @@ function memberGroup(): number | undefined {
     const [, gid] = /^tranca:[^:]*:(\d+):/m.exec(readFileSync('/etc/group', 'utf8')) ?? []
     return gid === undefined ? undefined : Number(gid)
   } catch {
-    // A container may have no such file.
+    // A container may have no /etc/group.
     return undefined
   }
 }

@@ -4,13 +4,13 @@ import { type Language, type ProblemCode, problemTexts } from './texts.ts'
 /** One thing that is wrong with a file. */
 export interface FileProblem {
   readonly code: ProblemCode
-  /** From 1. */
+  /** The line of the problem in the file, from 1. */
   readonly line?: number | undefined
-  /** Such as `members.0.peer`; empty for the whole file. */
+  /** The path of the wrong field, such as `members.0.peer`. An empty path stands for the whole file. */
   readonly field?: string | undefined
   /** The wrong value, shortened, as JSON. Never a secret. */
   readonly value?: string | undefined
-  /** For the placeholders of the text. */
+  /** The values for the placeholders in the problem's message. */
   readonly values?: Readonly<Record<string, string | number>>
 }
 
@@ -28,7 +28,7 @@ export class FileError extends Error {
   }
 
   /**
-   * One line for each problem.
+   * Returns the message in a language, with one line for each problem.
    *
    * @param translate for the messages of a schema that has them only in English
    */
@@ -49,6 +49,6 @@ function describe(
   const place = line === undefined ? file : `${file}:${line}`
   const parts = [place, field === '' ? texts.wholeFile : field, sentence].filter(Boolean)
   const text = parts.join(': ') + (value === undefined ? '' : ` (${texts.value}: ${value})`)
-  // The names of fields come from the file, and must not control a terminal.
+  // Escape control characters, because the names of fields come from the file and must not control a terminal.
   return text.replace(/\p{Cc}/gu, (control) => `\\x${control.charCodeAt(0).toString(16).padStart(2, '0')}`)
 }

@@ -13,28 +13,33 @@ export interface FileOptions extends TextOptions {
   readonly ownerOnly?: boolean
 }
 
-/** The text of a file, with its line ends as they are. */
+/** Reads the text of a file, and leaves its line ends as they are. */
 export function readText(file: string, options: FileOptions = {}): string {
   const bytes = readBytes(file, options)
   const encoding = options.isTable && needsDetector(bytes) ? detectEncoding(bytes, loadDetector()) : undefined
   return decodeSaved(bytes, file, options, encoding)
 }
 
-/** Certificates or a private key, in the form that OpenSSL reads, also after a mail or an editor has indented them. */
+/**
+ * Reads certificates or a private key into the form that OpenSSL needs, even if a mail or an editor has indented them.
+ */
 export function readPem(file: string, options: FileOptions = {}): string {
   return tidyPem(readText(file, options))
 }
 
-/** A text that is not PEM stays as it is. */
+/** Removes the indentation and the empty lines from PEM. Any other text is returned unchanged. */
 export function tidyPem(text: string): string {
   if (!/^[^\S\r\n]*-----BEGIN /m.test(text)) return text
   const lines = text.split(/\r\n|\n|\r/).map((line) => line.trim())
-  // Only the headers of an encrypted key need the empty line after them.
+  // Empty lines are dropped, except the one that must follow the headers of an encrypted key.
   const kept = lines.filter((line, at) => line !== '' || lines[at - 1]?.startsWith('DEK-Info:'))
   return kept.map((line) => `${line}\n`).join('')
 }
 
-/** A password or a token: the only line that is not empty. Its spaces stay, because a password may have them. */
+/**
+ * Reads a password or a token, which is the file's only line that is not empty. Its spaces stay, because a password may
+ * have them.
+ */
 export function readSecret(
   file: string,
   options: FileOptions & { readonly mayBeEmpty?: boolean } = {},
@@ -48,7 +53,10 @@ export function readSecret(
   return lines[first]!
 }
 
-/** The file may be a pipe or a device, whose size is known only after reading. */
+/**
+ * Reads at most `sizeMax` bytes, and refuses a larger file. It reads in chunks, because a pipe or a device has no size
+ * in advance.
+ */
 export function readBytes(file: string, { sizeMax = SIZE_MAX, ownerOnly }: FileOptions = {}): Buffer {
   let descriptor: number | undefined
   try {

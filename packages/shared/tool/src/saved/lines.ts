@@ -8,10 +8,10 @@ const LINE_SIZE_MAX = MIB
 const PIECE_SIZE = 64 * KIB
 
 export interface Lines {
-  /** Of the first one, from 1. */
+  /** The number of the first of these lines in the file, from 1. */
   readonly line: number
   readonly lines: readonly string[]
-  /** The input has ended, and its last line has no line end. */
+  /** True if the input has ended, and its last line has no line end. */
   readonly isOpenEnded: boolean
 }
 
@@ -59,7 +59,10 @@ function lineEndsOf(begin: Buffer): readonly Buffer[] {
   )
 }
 
-/** The size up to the last line end. A carriage return counts only in a file without line feeds, and not as the last byte. */
+/**
+ * Returns how many bytes belong to whole lines. A carriage return ends a line only if the bytes have no line feed, and
+ * if more bytes follow it.
+ */
 function wholeLinesOf(bytes: Buffer, lineEnds: readonly Buffer[]): number {
   for (const end of lineEnds) {
     let at = bytes.lastIndexOf(end, bytes.length - 3 * end.length)

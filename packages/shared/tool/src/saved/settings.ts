@@ -10,7 +10,8 @@ const PROBLEMS_SHOWN = 20
 const VALUE_LENGTH_MAX = 80
 
 /**
- * Use `z.strictObject`, so that unknown fields are refused. A refinement may have its text in both languages:
+ * Reads a YAML or JSON file, and checks it against a schema. Use `z.strictObject`, so that unknown fields are refused.
+ * A refinement may have its text in both languages:
  * `{ error: 'expected a port', params: { 'pt-BR': 'esperava-se uma porta' } }`.
  *
  * @throws FileError with the line, field and value of each problem
@@ -19,7 +20,7 @@ export function readSettings<T>(file: string, schema: z.ZodType<T>, options: Fil
   return checkSettings(readYaml(file, options), file, schema)
 }
 
-/** For content that something else than a schema checks. @throws FileError */
+/** Reads a YAML or JSON file without checking it against a schema. @throws FileError */
 export function readYaml(file: string, options: FileOptions = {}): Parsed {
   return parseYaml(readText(file, options), file)
 }
@@ -40,7 +41,7 @@ export function checkSettings<T>({ value, lineOf }: Parsed, file: string, schema
     const { path } = issue
     const place = { line: lineOf(path), field: shorten(path.join('.')) }
     if (issue.code === 'unrecognized_keys') return { code: 'unknownField', ...place }
-    // A schema may have made a list of a text.
+    // Find the wrong value in the file. If the schema has turned a single text into a list, index 0 means that text.
     const found = path.reduce(
       (parent, key) =>
         typeof parent === 'string' && key === 0
@@ -54,12 +55,12 @@ export function checkSettings<T>({ value, lineOf }: Parsed, file: string, schema
   throw new FileError(file, count > 0 ? [...problems, { code: 'more', values: { count } }] : problems)
 }
 
-/** Marks the issues for which the schema has no text of its own. */
+/** The message that zod gives to an issue for which the schema has no text of its own. */
 const NO_MESSAGE = '-'
 
 type Issue = z.core.$ZodIssue
 
-/** If the value has the type of only one alternative, the problems of that alternative say most. */
+/** Replaces the issue of a union with the issues of one alternative, if only that alternative has the value's type. */
 function withinUnion(issue: Issue): Issue[] {
   if (issue.code !== 'invalid_union' || issue.message !== NO_MESSAGE) return [issue]
   const fitting = issue.errors.filter(
@@ -102,7 +103,10 @@ function problemOf(issue: Issue, found: unknown): FileProblem {
   return { code: found === undefined ? 'missing' : 'invalid' }
 }
 
-/** Messages reach logs, so they show no secret: not a whole file, not such a field, not the login of a URL. */
+/**
+ * Returns a wrong value as an error message may show it. Messages reach logs, so it hides a whole file, a field such as
+ * `password`, and the login in a URL.
+ */
 function shown(value: unknown, path: readonly PropertyKey[]): string | undefined {
   if (value === undefined || typeof value === 'object' || path.length === 0) return undefined
   if (/(password|secret|token|webhook|command|^pin)$/i.test(String(path.at(-1)))) return undefined

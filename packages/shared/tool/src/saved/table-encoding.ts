@@ -3,7 +3,9 @@ import { getBOMEncoding } from '@exodus/bytes/encoding-lite.js'
 import type * as Library from 'jschardet'
 import { loadDetector } from '#detector'
 
-/** Returns undefined for ASCII, which reads the same in both encodings. */
+/**
+ * Returns the encoding of a table's bytes. It is undefined for ASCII, which reads the same in UTF-8 and Windows-1252.
+ */
 export async function tableEncodingOf(bytes: Uint8Array): Promise<string | undefined> {
   return needsDetector(bytes)
     ? detectEncoding(bytes, await loadDetector())
@@ -16,10 +18,10 @@ export function needsDetector(bytes: Uint8Array): boolean {
 }
 
 export function detectEncoding(bytes: Uint8Array, { detect }: typeof Library): string {
-  // The library reads only 200 KB, and takes a first title such as BM_GRUPO for the signature of a picture. So it gets
+  // jschardet reads only 200 KB, and takes a first title such as BM_GRUPO for the signature of a picture. So it gets
   // the bytes from the first accent on.
   const sample = bytes.subarray(asciiSizeOf(bytes))
-  // The library names no encoding for a text that is not UTF-8 and has control characters, such as a last Ctrl-Z.
+  // jschardet names no encoding for a text that is not UTF-8 and has control characters, such as a last Ctrl-Z.
   return detect(sample, { detectEncodings: ['utf-8', 'windows-1252'] }).encoding ?? 'windows-1252'
 }
 

@@ -7,15 +7,15 @@ export { FileError, type FileProblem }
 
 export const KIB = 1024
 export const MIB = 1024 * KIB
-/** For settings, keys and certificates. */
+/** The size limit for files of settings, keys and certificates. */
 export const SIZE_MAX = 1024 * KIB
 export const TABLE_LIMITS = { sizeMax: 16 * MIB, linesMax: 250_000, isTable: true } as const
 
 export interface TextOptions {
-  /** In bytes; {@link SIZE_MAX} if absent. */
+  /** Limit on the file's size in bytes. Default: {@link SIZE_MAX}. */
   readonly sizeMax?: number
   readonly linesMax?: number
-  /** A table may also be in Windows-1252. */
+  /** True if the file is a table, which may also be in Windows-1252. */
   readonly isTable?: boolean
   readonly comments?: boolean
 }
@@ -42,7 +42,7 @@ export function decodeSaved(
   const replaced = text.indexOf('\uFFFD')
   const fault = replaced >= 0 && !isValid(bytes, encoding) ? replaced : text.indexOf('\0')
   if (fault >= 0) refuse(file, { code: 'encoding', line: lineAt(text, fault) })
-  // Some programs add a second mark, and `copy` of Windows ends a file with Ctrl-Z.
+  // Some programs add a second byte order mark, and `copy` of Windows ends a file with Ctrl-Z.
   return (text.endsWith('\x1a') ? text.slice(0, -1) : text).replace(/^\uFEFF+/, '')
 }
 

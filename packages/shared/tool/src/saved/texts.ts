@@ -3,7 +3,7 @@ export type Language = 'en' | 'pt-BR'
 const en = {
   wholeFile: '(whole file)',
   value: 'value',
-  // The file
+  // Problems with opening the file
   notFound: 'no such file or directory',
   notPermitted: 'permission denied',
   directory: 'this is a directory; expected a file',
@@ -11,12 +11,12 @@ const en = {
   tooLarge: 'the file is too large; expected at most {limit}',
   tooManyLines: 'the file has too many lines; expected at most {limit}',
   exposed: 'mode {mode}; expected 0600, because only its owner and a group of this process may read a secret',
-  // Its text
+  // Problems with the file's text
   encoding: 'this is not UTF-8 text; open the file in an editor, and save it with the encoding UTF-8',
   workbook: 'this is a workbook, a document or an archive; save it as CSV or plain text',
   emptySecret: 'the file is empty; expected one line with the secret',
   secondLine: 'a second line; expected one line with the secret',
-  // YAML and JSON
+  // Problems with the syntax of YAML and JSON
   syntax: 'this is not valid YAML or JSON at column {column}: {reason}',
   tab: 'a tab indents this line; use spaces',
   backslash: 'a backslash between double quotes begins an escape; write \\\\, or use single quotes',
@@ -28,7 +28,7 @@ const en = {
   tooManyValues: 'too many values, with those that aliases repeat; expected at most {limit}',
   tooManyTokens: 'the file is too large; expected at most {limit} words, signs and line ends',
   tooManyAliases: 'too many aliases; expected at most {limit}',
-  // Fields
+  // Problems with a field
   unknownField: 'unknown field',
   missing: 'missing',
   string: 'expected a text; put a value that looks like a number in quotes',
@@ -43,7 +43,7 @@ const en = {
   count: 'expected {bound} entries',
   format: 'expected the format {format}',
   invalid: 'this value is not allowed here',
-  /** The schema has its own text. */
+  /** The code for a broken rule of a schema. Its text is empty here, because the schema supplies it. */
   rule: '',
   more: '{count} more problems',
 } as const

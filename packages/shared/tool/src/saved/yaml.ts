@@ -17,7 +17,7 @@ import { FileError, type FileProblem } from './file-error.ts'
 const DEPTH_MAX = 32
 const VALUES_MAX = 200_000
 const ALIASES_MAX = 10_000
-/** The parser keeps an object for each token. */
+/** Limit on the tokens of a file, because the YAML parser keeps an object in memory for each one. */
 const TOKENS_MAX = 700_000
 
 /** The content of a YAML or JSON file. */
@@ -45,7 +45,8 @@ export function parseYaml(text: string, file: string): Parsed {
     const [offset] = broken.pos
     if (broken.code === 'TAB_AS_INDENT') refuse(offset, { code: 'tab' })
     if (broken.code === 'BAD_DQ_ESCAPE') refuse(offset, { code: 'backslash' })
-    // The library quotes the file after a colon, and in tags. That text may be a secret.
+    // Cut the parser's message before it quotes the file (after a colon, or as a tag), because that text may be a
+    // secret.
     const reason = broken.message.split(/: |[!*&]\S/)[0]!.slice(0, 100)
     refuse(offset, { code: 'syntax', values: { column: lines.linePos(offset).col, reason } })
   }
@@ -64,7 +65,10 @@ export function parseYaml(text: string, file: string): Parsed {
   }
 }
 
-/** The lexer is many times faster than the parser, and keeps nothing. */
+/**
+ * Refuses a file with too many tokens or values before it is parsed. Counting them with the lexer is fast, and takes no
+ * memory.
+ */
 function checkTokens(source: string, file: string): void {
   if (source.length < VALUES_MAX) return
   let tokens = 0
@@ -79,13 +83,13 @@ function checkTokens(source: string, file: string): void {
 const valueStarts = new Set([CST.SCALAR, '"', "'", '[', '{'])
 const tooManyValues: FileProblem = { code: 'tooManyValues', values: { limit: VALUES_MAX } }
 
-/** The first two documents. */
+/** Builds the first two YAML documents from the tokens. The second is undefined in a valid file. */
 function compose(tokens: Iterable<CST.Token>, length: number): (Document.Parsed | undefined)[] {
   // A wrong file may have an error at each token, and their stack traces would fill the memory.
   const { stackTraceLimit } = Error
   Error.stackTraceLimit = 0
   try {
-    // The library's own check of keys takes quadratic time.
+    // The YAML library's check for duplicate keys takes quadratic time, so `checkNodes` does that check.
     const [first, second] = new Composer({ uniqueKeys: false, logLevel: 'error' }).compose(
       tokens,
       true,
@@ -97,7 +101,10 @@ function compose(tokens: Iterable<CST.Token>, length: number): (Document.Parsed 
   }
 }
 
-/** Stops at the first limit, before the parser has built a tree that fills the memory or the stack. */
+/**
+ * Yields the parsed tokens. It refuses nesting that is too deep before the parser has built a tree that fills the
+ * memory or the stack.
+ */
 function* tokensOf(source: string, lines: LineCounter, refuse: Refuse): Generator<CST.Token> {
   const parser = new Parser(lines.addNewLine)
   lines.addNewLine(0)
@@ -106,7 +113,7 @@ function* tokensOf(source: string, lines: LineCounter, refuse: Refuse): Generato
       yield token
       if (token.type === 'error') return
     }
-    // The stack also holds the document and the current scalar.
+    // Besides the nested collections, the parser's stack holds the document and the current scalar.
     if (parser.stack.length > DEPTH_MAX + 2) refuse(parser.offset - 1, tooDeep)
   }
   yield* parser.end()
@@ -114,7 +121,7 @@ function* tokensOf(source: string, lines: LineCounter, refuse: Refuse): Generato
 
 const tooDeep: FileProblem = { code: 'tooDeep', values: { limit: DEPTH_MAX } }
 
-/** What a node amounts to when its aliases are expanded. */
+/** The count of values and the depth that a YAML node has when its aliases are expanded. */
 interface Extent {
   readonly count: number
   readonly depth: number
@@ -163,7 +170,10 @@ function checkNodes(document: Document, lineAt: (offset: number) => number, refu
   measure(document.contents)
 }
 
-/** Any other name is not shown, because it may be a password that begins with a star. */
+/**
+ * Returns the problem of an alias without an anchor. Only a name such as `*:5555` is shown, because any other may be a
+ * password that begins with a star.
+ */
 function unknownAlias(name: string): FileProblem {
   return /^:\d{1,5}$/.test(name) ? { code: 'starAddress', values: { port: name } } : { code: 'unknownAlias' }
 }
