@@ -77,7 +77,7 @@ function stateOfCode(code: string | undefined): WordState | undefined {
 export function isTaxStatus(title: string, values: readonly string[]): boolean {
   const isFiscal = (value: string) =>
     (FISCAL.test(plainTitle(value)) || CODE_TITLE.test(title)) && stateOf(value, title) !== undefined
-  // Payments and orders are rejected too, so that word counts only under a title that names the invoice.
+  // Payments and orders are rejected too, so "rejected" counts only under a column title that names the invoice.
   const isRejection = (value: string) => /nf|nota|ct-?e/.test(title) && stateOf(value, title) === 'rejected'
   return STATUS_TITLE.test(title) && values.some((value) => isFiscal(value) || isRejection(value))
 }
