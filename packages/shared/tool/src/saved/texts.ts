@@ -3,7 +3,7 @@ export type Language = 'en' | 'pt-BR'
 const en = {
   wholeFile: '(whole file)',
   value: 'value',
-  // The file
+  // Problems with opening the file
   notFound: 'no such file or directory',
   notPermitted: 'permission denied',
   directory: 'this is a directory; expected a file',
@@ -11,15 +11,12 @@ const en = {
   tooLarge: 'the file is too large; expected at most {limit}',
   tooManyLines: 'the file has too many lines; expected at most {limit}',
   exposed: 'mode {mode}; expected 0600, because only its owner and a group of this process may read a secret',
-  // Its text
-  damagedText: 'this is not valid {encoding}; save the file as UTF-8',
-  otherEncoding: 'the encoding seems to be {encoding}; save the file as UTF-8',
-  mixedEncodings: 'this line mixes UTF-8 and Windows-1252; type it again, and save the file as UTF-8',
-  binary: 'this is not text; expected UTF-8, UTF-16 or Windows-1252',
+  // Problems with the file's text
+  encoding: 'this is not UTF-8 text; open the file in an editor, and save it with the encoding UTF-8',
   workbook: 'this is a workbook, a document or an archive; save it as CSV or plain text',
   emptySecret: 'the file is empty; expected one line with the secret',
   secondLine: 'a second line; expected one line with the secret',
-  // YAML and JSON
+  // Problems with the syntax of YAML and JSON
   syntax: 'this is not valid YAML or JSON at column {column}: {reason}',
   tab: 'a tab indents this line; use spaces',
   backslash: 'a backslash between double quotes begins an escape; write \\\\, or use single quotes',
@@ -31,7 +28,7 @@ const en = {
   tooManyValues: 'too many values, with those that aliases repeat; expected at most {limit}',
   tooManyTokens: 'the file is too large; expected at most {limit} words, signs and line ends',
   tooManyAliases: 'too many aliases; expected at most {limit}',
-  // Fields
+  // Problems with a field
   unknownField: 'unknown field',
   missing: 'missing',
   string: 'expected a text; put a value that looks like a number in quotes',
@@ -46,7 +43,7 @@ const en = {
   count: 'expected {bound} entries',
   format: 'expected the format {format}',
   invalid: 'this value is not allowed here',
-  /** The schema has its own text. */
+  /** The code for a broken rule of a schema. Its text is empty here, because the schema supplies it. */
   rule: '',
   more: '{count} more problems',
 } as const
@@ -63,10 +60,7 @@ const ptBr: Record<keyof typeof en, string> = {
   tooLarge: 'o arquivo é grande demais; esperava-se no máximo {limit}',
   tooManyLines: 'o arquivo tem linhas demais; esperava-se no máximo {limit}',
   exposed: 'modo {mode}; esperava-se 0600, porque só o dono e um grupo deste processo podem ler um segredo',
-  damagedText: 'isto não é {encoding} válido; salve o arquivo como UTF-8',
-  otherEncoding: 'a codificação parece ser {encoding}; salve o arquivo como UTF-8',
-  mixedEncodings: 'esta linha mistura UTF-8 e Windows-1252; digite-a de novo e salve o arquivo como UTF-8',
-  binary: 'isto não é texto; esperava-se UTF-8, UTF-16 ou Windows-1252',
+  encoding: 'isto não é texto em UTF-8; abra o arquivo em um editor e salve-o com a codificação UTF-8',
   workbook: 'isto é uma planilha, um documento ou um arquivo compactado; salve como CSV ou texto simples',
   emptySecret: 'o arquivo está vazio; esperava-se uma linha com o segredo',
   secondLine: 'uma segunda linha; esperava-se uma só linha com o segredo',
