@@ -9,7 +9,6 @@ import {
   planTables,
   type Remaining,
   type SettlementFacts,
-  UNATTENDED,
   whenIdle,
   withTables,
 } from '@tranca/settlement'
@@ -133,7 +132,7 @@ async function askLatest(context: Context, all: readonly SettlementFacts[], yes:
       .map((step) => ({ ...step, code: 'lastNumber' as const, name: `${facts.namespace}/${step.name}` })),
   )
   const dialog = new SettleDialog(context, about.length, yes)
-  if (!dialog.canAsk || about.length === 0) return UNATTENDED
+  if (!dialog.canAsk || about.length === 0) return {}
   return { latest: (await dialog.answerTo({ code: 'latest', takes: 'yesNo', about })) ?? 'no' }
 }
 

@@ -14,7 +14,6 @@ import {
   type SettlementFacts,
   type SettlementPlan,
   type Step,
-  UNATTENDED,
   whenIdle,
 } from '@tranca/settlement'
 import { printable } from '@tranca/tool'
@@ -63,7 +62,7 @@ async function settleAll(context: Context, options: ReconcileFlags, args: readon
   const { yes, reason } = options
   if (options.to === undefined && options.range !== 'listed')
     refuseGiven(options, ['forget'], 'onlyWith', '--range listed / --to')
-  const given = { ...answersOf(context, options), ...(yes && UNATTENDED) }
+  const given = answersOf(context, options)
   const dialog = new SettleDialog(context, rowLimit(options.limit), yes === true)
   const outcomes: Outcome[] = []
   const picked: string[] = []

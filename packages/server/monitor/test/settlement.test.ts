@@ -16,7 +16,7 @@ const [admin, keyUser, viewer] = await Promise.all([
   signIn(url, 'eva'),
 ])
 const namespace = 'production'
-const answers = { complete: 'yes', nothingNew: 'yes' }
+const answers = { latest: 'yes', complete: 'yes', nothingNew: 'yes' }
 
 async function upload(ask: typeof admin, contents: readonly Buffer[], options = {}): Promise<string> {
   const files = contents.map(({ length: size }, at) => ({ name: `list-${at}.txt`, size }))

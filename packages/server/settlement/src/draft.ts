@@ -177,12 +177,6 @@ export class Draft {
     ]
     this.put({ code: 'last', id: this.idOf('last', counter), ...counter, about, isOptional: true }, 'number')
     if (!hasEvidence) return false
-    // If `latest` (is this the counter's last number?) has no answer, the answer to `complete` (is the document list
-    // complete?) counts for it. A partial list is the exception: a list that is complete for one month says nothing
-    // about later numbers.
-    const isPart = this.answerTo('range') === 'yes' || this.ranges.size > 0
-    const answer = this.answerTo('latest') ?? (isPart ? undefined : this.answerTo('complete'))
-    if (isListed && !this.mayBeCut && answer === 'yes') return true
     const isLast = this.ask({ code: 'latest', about })
     // If the user gave a document list but has not yet confirmed the counter's last number, add a refusal, so that the
     // plan changes nothing. Planning still continues, so that the plan shows the questions that come next.

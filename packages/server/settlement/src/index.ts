@@ -14,7 +14,6 @@ export { namespacesInUse } from './in-use.ts'
 export { invoiceCounters } from './invoice-counters.ts'
 export { knownCounters } from './known-counters.ts'
 export { planSettlement, planTables } from './plan.ts'
-export { UNATTENDED } from './plan-last.ts'
 export { SequenceNames } from './removed.ts'
 export { countersIn, type NumberTables, type Remaining, withTables } from './table-files.ts'
 export type {

@@ -5,7 +5,7 @@ import { reaches } from '@tranca/protocol/internal'
 import type { CounterView } from './counter-view.ts'
 import type { Draft } from './draft.ts'
 import { labelOf } from './names.ts'
-import type { Answers, Refusal, Step } from './types.ts'
+import type { Refusal, Step } from './types.ts'
 
 // This file decides where a counter continues after an incident such as a restore. It continues after the largest
 // number that the cluster, the tables, the clients or the documents have, once a person has confirmed that this number
@@ -27,11 +27,6 @@ export interface Move {
 export interface Neighbors {
   /** All counters of the same sequence that are being planned. */
   readonly siblings: readonly CounterView[]
-  /**
-   * The ids of the databases for which a running client confirms that the table `tranca_numbers` is complete. See
-   * {@link vouchedDatabases}.
-   */
-  readonly vouched: ReadonlySet<number>
 }
 
 const NONE: Move = { before: [], after: [], skipped: [], staysHeld: false }
@@ -40,28 +35,6 @@ const NONE: Move = { before: [], after: [], skipped: [], staysHeld: false }
  * asking a person. One wrong record must not use up a sequence.
  */
 const LEAP_MAX = 1_000
-
-/**
- * An extra answer that tells the planner that no person is present to answer questions. Add it to the answers in that
- * case.
- */
-export const UNATTENDED: Answers = { unattended: 'yes' }
-
-/**
- * Returns the ids of the databases whose table `tranca_numbers` is proven to be up to date after a restore of the
- * cluster. The proof is that the table ends exactly at the last number that a still running client has seen committed.
- * The result is empty if any table lacks a row. It is also empty if a person is present, because only an unattended run
- * relies on this proof.
- */
-export function vouchedDatabases(draft: Draft): Set<number> {
-  const reports = draft.facts.counters.flatMap(({ isHeld, claim, tables }) =>
-    isHeld && claim ? { ...claim, row: largest(...tables.map(({ used }) => used.at(-1)?.to)) ?? '' } : [],
-  )
-  const lacksRows = draft.lacked.size > 0 || reports.some(({ value, row }) => value > row)
-  if (lacksRows || draft.answerTo('unattended') !== 'yes' || draft.answerTo('latest') === 'no')
-    return new Set()
-  return new Set(reports.flatMap(({ value, row, database = [] }) => (value === row ? database : [])))
-}
 
 export function planLast(draft: Draft, view: CounterView, neighbors: Neighbors): Move {
   const { facts, about } = view
@@ -84,7 +57,7 @@ export function planLast(draft: Draft, view: CounterView, neighbors: Neighbors):
   // it is dismissed.
   if (claim === 'undecided') return isStopped ? stayHeld(draft, view) : NONE
   const value = largest(stored, claim?.value)
-  if (isStopped) return planRelease(draft, view, value, neighbors)
+  if (isStopped) return planRelease(draft, view, value)
   if (!view.isListed && facts.file === undefined) {
     if (claim !== undefined) draft.open.push({ code: 'claimed', ...about, value: claim.value })
     return NONE
@@ -94,26 +67,15 @@ export function planLast(draft: Draft, view: CounterView, neighbors: Neighbors):
   return claim === undefined ? NONE : { ...NONE, after: [{ code: 'endClaim', ...about, value: claim.value }] }
 }
 
-function planRelease(
-  draft: Draft,
-  view: CounterView,
-  known: string | undefined,
-  { vouched }: Neighbors,
-): Move {
-  const { facts, about, rows, digits, answered: answeredLast } = view
+function planRelease(draft: Draft, view: CounterView, known: string | undefined): Move {
+  const { facts, about, answered: answeredLast } = view
   const answer = draft.answerTo(draft.idOf('last', facts))
   if (answer !== undefined && answeredLast === undefined)
     draft.refusals.push({ code: 'badAnswer', value: answer })
   const value = largest(known, /^0+$/.test(answeredLast ?? '') ? undefined : answeredLast)
   const first = firstOf(draft, view)
   const skipped = value === undefined ? [] : skippedTo(view, value, first)
-  const isVouched =
-    view.isCounted &&
-    value === (facts.claim?.value ?? facts.last) &&
-    without(skipped, rows, digits).length === 0 &&
-    facts.tables.every(({ database, hasMoved }) => vouched.has(database) && !hasMoved)
-  if (answeredLast === undefined && !isVouched && !draft.askLast(about, value, view))
-    return stayHeld(draft, view)
+  if (answeredLast === undefined && !draft.askLast(about, value, view)) return stayHeld(draft, view)
   if (value === undefined) return NONE
   const before: Step[] =
     skipped.length === 0 ? [] : [{ code: 'advance', ...about, value, ...(first && { first }) }]

@@ -5,7 +5,6 @@ import { Draft } from './draft.ts'
 import { isSelected, keyOf } from './names.ts'
 import { needsOf, planUnlisted, withEmptySequences } from './needs.ts'
 import { planCounter } from './plan-counter.ts'
-import { vouchedDatabases } from './plan-last.ts'
 import {
   planDatabase,
   planOpening,
@@ -105,10 +104,9 @@ export function planTables(facts: SettlementFacts, answers: Answers) {
 function planCounters(draft: Draft, counters: SettlementFacts['counters']): CounterView[] {
   const views = counters.map((one) => new CounterView(draft, one))
   planRange(draft, views)
-  const vouched = vouchedDatabases(draft)
   for (const siblings of Map.groupBy(views, ({ about }) => about.name).values()) {
     const listed = siblings.filter(({ values }) => values.length > 0)
-    for (const view of siblings) planCounter(draft, view, { siblings, listed, vouched })
+    for (const view of siblings) planCounter(draft, view, { siblings, listed })
   }
   return views
 }

@@ -36,7 +36,7 @@ export type ListOptions = NonNullable<Parameters<typeof readDocuments>[2]> & {
   mayBePart?: boolean
 }
 
-export const SURE = { complete: 'yes', nothingNew: 'yes' } as const
+export const SURE = { latest: 'yes', complete: 'yes', nothingNew: 'yes' } as const
 const sink = { answer: () => {}, event: () => {} }
 /** What the wire fills in. */
 const DEFAULTS = { prefix: '', limit: 1_000, protocol: '', code: '' }

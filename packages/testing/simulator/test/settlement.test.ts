@@ -1,5 +1,5 @@
 // The plan that puts numbers right, against a real ledger. Each refusal of a list has its innocent twin beside it.
-import { applySettlement, UNATTENDED } from '@tranca/settlement'
+import { applySettlement } from '@tranca/settlement'
 import t from 'tap'
 import { brief, Company, type Draw, SURE } from './settlement-kit.ts'
 
@@ -46,15 +46,22 @@ t.test('nobody releases a held counter below a number that its database has', as
   t.equal(erp.post('nf', 1, TABLE), 11)
 })
 
-t.test('a script releases what a client vouches for, and only a person opens the namespaces', async (t) => {
+t.test('only a person releases a counter, and opens the namespaces', async (t) => {
   const erp = afterRestore(TABLE, { lost: (one) => one.post('cte', 3, TABLE) })
   t.equal(erp.post('cte', 1, TABLE), 'sequenceHeld')
   erp.checkTables()
   const done = ['advance cte 3', 'used cte 1-3', 'release cte 3', ...RELEASED]
-  t.strictSame((await erp.settle(undefined, UNATTENDED)).done, [], 'no client has outlived the loss')
   erp.reportCommitted()
-  t.strictSame((await erp.settle()).asks, ['latest'], 'a person is always asked')
-  t.strictSame(await erp.settle(undefined, UNATTENDED), { done, left: ['closed'], asks: ['nothingNew'] })
+  t.match(
+    await erp.settle(),
+    { done: { length: 0 }, asks: ['latest'] },
+    'a client knows nothing of ended processes',
+  )
+  t.strictSame(await erp.settle(undefined, { latest: 'yes' }), {
+    done,
+    left: ['closed'],
+    asks: ['nothingNew'],
+  })
   t.strictSame([erp.post('nf', 1, TABLE), erp.post('cte', 1, TABLE)], [11, 4])
   t.strictSame([await erp.settle(undefined, SURE), await erp.settle()], [settled('open'), settled()])
   erp.connect('later')
@@ -73,11 +80,7 @@ t.test('a table that may have gone back too releases nothing by itself', async (
     if (sign === 'another server') erp.timeline = '2'
     if (sign === 'a client') erp.reportCommitted()
     erp.checkTables()
-    t.strictSame(
-      await erp.settle(undefined, UNATTENDED),
-      { done: [], left: ['held nf', 'closed'], asks: ['latest'] },
-      sign,
-    )
+    t.strictSame(await erp.settle(), { done: [], left: ['held nf', 'closed'], asks: ['latest'] }, sign)
     await erp.settle(erp.documents, { ...SURE, ...(sign !== 'a client' && { 'last:erp/nf/01': '9' }) })
     t.equal(erp.post('nf', 1, TABLE), 10)
   }
@@ -99,7 +102,12 @@ t.test('a cut or old list changes nothing', async (t) => {
 t.test('a list without a count releases a counter, and only a person makes gaps from it', async (t) => {
   const csv = { isComplete: false }
   const [whole, cut] = [afterRestore({}), afterRestore({})]
-  t.match(await whole.settle(whole.documents, { complete: 'yes' }, csv), refused('unproven'), 'an old script')
+  for (const list of [csv, {}])
+    t.match(
+      await whole.settle(whole.documents, { complete: 'yes' }, list),
+      refused('unproven'),
+      'it may be restored too',
+    )
   t.strictSame((await whole.settle(whole.documents, LATEST, csv)).done, RELEASED)
   const rows = cut.documents.slice(0, 8)
   const answers = { ...SURE, 'last:erp/nf/01': '10' }
