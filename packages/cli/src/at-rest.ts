@@ -5,22 +5,21 @@ import { INSTALLED } from './installed.ts'
 import { say } from './texts/complaints.ts'
 
 /**
- * The directory of a node that somebody means. The packages keep the data beside the backups, in /var/lib/tranca/data: in the
- * folder above it everything would seem to be missing.
- *
- * @throws CliError `USAGE` if there is none
+ * Returns the member's data directory that a given path means.
+ * The path may also be the folder above `data`, such as /var/lib/tranca.
+ * @throws CliError `USAGE` if it is no data directory
  */
 export function nodeDirectory(given: string): string {
   const directory = resolve(given)
   if (!existsSync(directory)) throw complaint('noDirectory', { directory })
   if (statSync(directory).isFile()) throw complaint('fileForNodeDirectory', { file: directory })
   const found = withoutParent(directory)
-  // Whoever reads that all of it is damaged would repair a node that is well.
+  // Refuse an unrelated folder. It would be reported as damaged, and the user might repair a healthy member.
   if (['superblock', 'log'].some((name) => existsSync(join(found, name)))) return found
   throw complaint('notNodeDirectory', { directory, example: join(INSTALLED.data, 'data') })
 }
 
-/** The same for a path that may also be a backup, or nothing. */
+/** Returns the subfolder `data` if that is a member's data directory and `path` is not. Otherwise returns `path`. */
 export function withoutParent(path: string): string {
   const inner = join(path, 'data')
   const isNode = (directory: string) => existsSync(join(directory, 'superblock'))
@@ -28,11 +27,10 @@ export function withoutParent(path: string): string {
 }
 
 /**
- * Reads the directory of a stopped node. One that runs changes it meanwhile, and then a good directory looks damaged:
- * whoever believes it would set it aside. What is damaged looks the same when it is read again.
- *
- * @param damageIn what is wrong by that result; undefined: nothing
- * @throws CliError `LOCKED` if a node uses the directory
+ * Reads the data directory of a stopped member. A running member changes its files, which then look damaged.
+ * So damage is reported only if a second reading finds the same.
+ * @param damageIn describes the damage that a result shows, or returns undefined
+ * @throws CliError `LOCKED` if a member uses the directory
  */
 export async function readAtRest<T>(
   directory: string,
@@ -54,7 +52,7 @@ export async function readAtRest<T>(
   return first.result as T
 }
 
-/** Copies that are read in place of the original have another name each time. */
+/** Removes the random name of the temporary copy from a damage report, so that two reports can be compared. */
 function plain(damage: string | undefined): string | undefined {
   return damage?.replace(/tranca-inspect-\w+/g, '')
 }

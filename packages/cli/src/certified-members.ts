@@ -10,14 +10,14 @@ import { given } from './given-files.ts'
 export interface CertifiedMember {
   readonly id: number
   readonly name: string
-  /** Host names and IP addresses. */
+  /** The host names and IP addresses that the member's certificate names. */
   readonly hosts: readonly string[]
 }
 
 export interface CertifiedCluster {
   readonly cluster: string
   readonly members: readonly CertifiedMember[]
-  /** Addresses at which any of them may answer. */
+  /** The addresses at which any member may answer, such as the virtual address. */
   readonly shared?: readonly string[]
 }
 
@@ -56,7 +56,7 @@ export async function membersOfConfig(file: string): Promise<CertifiedCluster> {
   }
 }
 
-/** The hosts that ERP servers know, at which any member may answer: the virtual address, or those of a balancer. */
+/** Returns the hosts at which any member may answer ERP servers: the virtual address, or those of a balancer. */
 export function sharedHosts({
   balancer,
   virtualAddress,
@@ -78,17 +78,20 @@ export function hostList(flag: string, text: string | undefined): string[] {
   return items.filter((item) => item !== '').map((item) => checkHost(flag, item))
 }
 
-/** @throws CliError `USAGE` if it is not allowed in a certificate as the name of a cluster, member or client */
+/**
+ * Returns the name of a cluster, member or client.
+ * @throws CliError `USAGE` if a certificate cannot have it
+ */
 export function checkName(flag: string, name: string): string {
   if (NAME.test(name)) return name
   throw complaint('notName', { flag, name: JSON.stringify(name) })
 }
 
-/** The name of a cluster stands in its certificates as a DNS name, and Java refuses to ask for one that is none. */
+/** Returns true for a valid DNS name. Certificates have the cluster's name as one, and Java refuses invalid ones. */
 export const isDnsName = (name: string): boolean =>
   name.split('.').every((label) => /^(?!-)[A-Za-z0-9-]{1,63}(?<!-)$/.test(label))
 
-/** Clusters that exist keep their names. */
+/** Checks that a new cluster's name is a valid DNS name. Existing clusters may keep other names. */
 export function checkNewClusterName(name: string, flag = '--cluster'): string {
   if (isDnsName(checkName(flag, name))) return name
   throw complaint('notDnsName', { flag, name: JSON.stringify(name) })

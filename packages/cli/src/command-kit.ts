@@ -27,18 +27,21 @@ type OptionKey = Extract<TextKey, `option.${string}`>
 export interface LeafSpec {
   readonly name: string
   readonly help: HelpKey
-  /** The name in Commander's form (`<name>`, `[name]`, `<names...>`) and its text. */
+  /** The command's arguments: each name in Commander's form (`<name>`, `[name]`, `<names...>`), and its help text. */
   readonly args?: readonly (readonly [string, ArgumentKey])[]
-  /** Flags, text, and the default value shown in the help. */
+  /** The command's options: the flags, the help text, and the default value that the help shows. */
   readonly options?: readonly (readonly [string, OptionKey, string?])[]
-  /** Which shared options it accepts: none, output only, those for the connection, or also a namespace. */
+  /**
+   * The common options that the command accepts.
+   * Each level includes the one before it: `--output`, the connection's options, `--namespace`, and `--session-file`.
+   */
   readonly shared: 'none' | 'output' | 'nodes' | 'namespace' | 'sessions'
-  /** Complete command lines that work. */
+  /** The examples in the command's help. Each must be a complete command line that works. */
   readonly examples: readonly [string, string, string, ...string[]]
   readonly exits: readonly (keyof typeof exitCodes | 'child' | 'plugin' | 'passed' | 'failed')[]
 }
 
-/** A command that only groups others. */
+/** Adds a command that only groups others, such as `tranca lock`. */
 export function group(kit: Kit, parent: Command, name: string, help: HelpKey): Command {
   const command = parent.command(name).description(kit.texts.get(help))
   command.helpOption('-h, --help', kit.texts.get('option.help'))
@@ -49,7 +52,7 @@ export function group(kit: Kit, parent: Command, name: string, help: HelpKey): C
   return command.addHelpText('after', () => groupTail(kit, command))
 }
 
-/** An executable command; `work` gets the shared objects, its own options and its arguments. */
+/** Adds an executable command. `work` gets the call's context, the options and the arguments. */
 export function leaf<Options extends object, Args extends readonly unknown[]>(
   kit: Kit,
   parent: Command,
@@ -85,7 +88,7 @@ export function leaf<Options extends object, Args extends readonly unknown[]>(
   return command
 }
 
-/** No shell has expanded this path: `--config=~/n1.yml` would name a folder `~` in the current folder. */
+/** Refuses a path that the shell has not expanded. `--config=~/n1.yml` would name a folder `~` in the current one. */
 function refuseShellPath(option: Option, value: unknown): void {
   if (!PATH_OPTION.test(option.flags) || typeof value !== 'string' || !/^[~$]/.test(value)) return
   throw complaint('shellPath', { flag: option.long, value: JSON.stringify(value) })
@@ -124,7 +127,7 @@ function withDefault(text: string, shown: string | undefined): string {
 /** Examples by command, for the help of the groups above it. */
 export const examplesOf = new WeakMap<Command, LeafSpec['examples']>()
 
-/** The help of a group shows examples of its commands, and all exit codes. */
+/** Returns the end of a group's help: examples of its commands, and all exit codes. */
 export function groupTail(kit: Kit, command: Command): string {
   if (hasShortHelp(command)) return ''
   const inside = command.commands.flatMap(leavesOf).map((each) => examplesOf.get(each) ?? [])

@@ -5,13 +5,16 @@ import type { AlarmSettings, Smtp, Target } from './settings.ts'
 import { webhookBody } from './webhook-body.ts'
 
 const PATIENCE_MS = 15_000
-/** Google Chat answers with the whole message. */
+/** The largest answer of a webhook, in bytes. It is this large because Google Chat sends the whole message back. */
 const ANSWER_SIZE_MAX = 1 << 20
 const HEADERS = { 'Auto-Submitted': 'auto-generated' }
-/** A mail is made of its text alone. */
+/** Options that forbid Nodemailer to read files or URLs into a mail. */
 const TEXT_ONLY = { disableFileAccess: true, disableUrlAccess: true }
 
-/** @throws Error without anything secret: the address of a webhook often is */
+/**
+ * Sends an alarm message to one target.
+ * @throws Error without the webhook's path, which is often a secret
+ */
 export async function deliver(target: Target, letter: Letter, settings: AlarmSettings): Promise<void> {
   const { ca, sendmail, smtp } = settings
   if (target.command !== undefined) await run(target.command, letter)
@@ -21,12 +24,12 @@ export async function deliver(target: Target, letter: Letter, settings: AlarmSet
   else await mailBySmtp(target.mail, letter, smtp, ca)
 }
 
-/** The program reads the message as text, such as one that sends it to a telephone. */
+/** Runs the command of an alarm target, such as an SMS sender, with the message on its standard input. */
 function run([program = '', ...args]: readonly string[], { subject, text }: Letter): Promise<void> {
   return feed(program, args, { input: `${subject}\n${text}\n`, about: program })
 }
 
-/** The program adds the sender, as its own configuration says. */
+/** Sends a mail through a program like sendmail. That program takes the sender from its own configuration. */
 async function mailByProgram(to: string, { subject, text }: Letter, sendmail: string): Promise<void> {
   const { createTransport } = await import('nodemailer')
   const composer = createTransport({ streamTransport: true, buffer: true, newline: 'unix', ...TEXT_ONLY })
@@ -48,7 +51,7 @@ async function mailBySmtp(
     await transport.sendMail({ from, to, subject, text, headers: HEADERS })
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException
-    // A server may quote what it was sent, so only the number of its answer to a login is shown.
+    // A mail server may quote the password when it refuses a login, so only its status code is shown.
     const status = (error as { responseCode?: number }).responseCode ?? code
     const hint =
       code === 'ETLS' && user === undefined ? ' (for a relay without TLS, set smtp.tls: false)' : ''
@@ -59,7 +62,7 @@ async function mailBySmtp(
   }
 }
 
-/** Whether the server answers, but cannot begin TLS. It gets no mail. */
+/** Returns true if the mail server answers, but cannot begin TLS. The check sends no mail. */
 export async function lacksTls(smtp: Smtp): Promise<boolean> {
   const transport = await transportTo(smtp, undefined)
   try {
@@ -111,11 +114,15 @@ async function feed(
   throw new Error(`${about}: ${reasons[failure.cause]}`)
 }
 
-/** A GET, which healthchecks.io and all versions of Uptime Kuma take. @throws Error without the secret path */
+/**
+ * Tells the watcher, an outside monitoring service, that the cluster works.
+ * It sends a GET, which healthchecks.io and all versions of Uptime Kuma accept.
+ * @throws Error without the URL's path, which is a secret
+ */
 export async function sendSignOfLife(watcher: string, settings: AlarmSettings): Promise<void> {
   const url = new URL(watcher)
   const answer = await request(url, { method: 'GET', body: '' }, settings)
-  // healthchecks.io says this with status 200.
+  // healthchecks.io answers an unknown URL with status 200 and this text.
   if (answer.trim() === 'OK (not found)')
     throw new Error(`${url.host}: the watcher does not know this address`)
 }
@@ -137,7 +144,7 @@ async function request(
     return body
   } catch (error) {
     const { code, message, name } = error as NodeJS.ErrnoException
-    // A host with several addresses fails without a message.
+    // If all addresses of a host fail, Node's error has a code and no message.
     const reason = name === 'AbortError' ? `no answer within ${PATIENCE_MS / 1_000} s` : message || code
     throw new Error(`${url.host}: ${reason}`)
   }

@@ -25,9 +25,10 @@ import { type JobFacts, type Nodes, SharedMemory } from './shared-memory.ts'
 import { digestOfTargets, nameOfTarget, receiverIds, targetId } from './target-ids.ts'
 import { type Look, lookOf, lookOfSilence, needsWitness, troubleOf } from './troubles.ts'
 
-// Every member runs this job each minute. The first one that finds news for a target sends it, and tells the others.
+// Every member runs the alarm job each minute.
+// The first job that finds news for a target sends it, and tells the other jobs.
 
-/** In characters: with three bytes for each, a report's fields still hold them. */
+/** The lengths are in characters. At three bytes for each, the texts still fit the fields of the job's report. */
 /** Limit on the alarm targets whose names the alarm job lists in its status report to the cluster's members. */
 const RECEIVERS_MAX = 32
 const ADDRESS_LENGTH_MAX = 160
@@ -39,19 +40,22 @@ interface Job {
   readonly stateFile: string
 }
 
-/** One run: looks at the cluster, and sends what is due. Returns whether every delivery was accepted. */
+/**
+ * Runs the alarm job once: examines the cluster, and sends the alarms that are due.
+ * Returns true if every delivery was accepted.
+ */
 export function runAlarms(context: Context, job: Job): Promise<boolean> {
   const nowMs = context.io.now()
   return withRun(context, job, async (run) => {
     const { memory, settings } = run
     const file = new StateFile(job.stateFile, context.io.env)
-    // Before the look, so that it finds this job running.
+    // Report to the members before examining the cluster, which would otherwise seem to have no alarm job.
     const isKept = (await memory.publish()) || file.write(memory.own).isKept
-    // An alarm that another member sends from now on is newer than the look.
+    // Note the alarms that are sent already. Any later alarm of another member is newer than this run's findings.
     const sentBefore = new Set(memory.own.receipts.filter(({ state }) => state === 'accepted').map(nameOf))
     const look = await run.look()
     const since = new Map(memory.own.seen.map(({ key, sinceMs }) => [key, sinceMs]))
-    // The clock may have been ahead when a trouble began.
+    // A trouble's start is never in the future, even if the clock was ahead when it was recorded.
     const sinceOf = (key: string) => Math.min(since.get(key) ?? nowMs, nowMs)
     const undecided = [...since.keys()].filter((key) => look.isUndecided({ key }))
     const keys = new Set([...look.troubles.map(({ key }) => key), ...undecided])
@@ -60,7 +64,7 @@ export function runAlarms(context: Context, job: Job): Promise<boolean> {
     const now: Now = {
       minute: clock.getHours() * 60 + clock.getMinutes(),
       troubles: look.troubles,
-      // Without any memory, nothing would ever have lasted.
+      // If the job cannot store when a trouble began, the trouble would never seem old enough. So it is sent at once.
       hasLasted: (trouble) => !isKept || hasLasted(nowMs - sinceOf(trouble.key), settings.afterMinutes),
       mayRemain: (receipt) =>
         look.isUndecided(receipt) ||
@@ -78,7 +82,7 @@ export function runAlarms(context: Context, job: Job): Promise<boolean> {
   })
 }
 
-/** Sends a test to every target. The nodes keep the result for `doctor` and for the next run. */
+/** Sends a test alarm to every target. The members keep the result for `doctor` and for the next run. */
 export function testAlarms(context: Context, job: Omit<Job, 'stateFile'> & Partial<Job>): Promise<boolean> {
   const { out } = context
   return withRun(context, job, async (run) => {
@@ -95,7 +99,7 @@ export function testAlarms(context: Context, job: Omit<Job, 'stateFile'> & Parti
   })
 }
 
-/** This job can send nothing, so the other members must say why. */
+/** Reports invalid alarm settings to the members. This job cannot send an alarm, so the other members' jobs do. */
 export async function reportBadSettings(
   context: Context,
   job: Omit<Job, 'settings'>,
@@ -144,7 +148,7 @@ class Run {
     }
   }
 
-  /** Every member sends its own, so one blocked route does not stop it. */
+  /** Calls the outside watcher. Every member does so, so one blocked network route causes no false alarm. */
   async signOfLife(): Promise<boolean> {
     const { watcher } = this.settings
     if (watcher === undefined) return true
@@ -163,10 +167,10 @@ class Run {
     const closed = () => memory.own.receipts.filter(({ state }) => state === 'closed')
     const before = new Set(closed().map(nameOf))
     await memory.takeTurn()
-    // What has ended while this job waited is newer than its look.
+    // Another job may have reported a trouble as solved while this one waited. Such a trouble is not sent again.
     const ended = new Set(closed().flatMap((receipt) => (before.has(nameOf(receipt)) ? [] : [receipt.key])))
     const now = { ...looked, troubles: looked.troubles.filter(({ key }) => !ended.has(key)) }
-    // Side by side: a target that does not answer must not use up the time of the others.
+    // Send to all targets in parallel, so that a silent target does not use up the time of the others.
     const sending = settings.targets.map(async (target) => {
       const news = this.#newsFor(target, now)
       if (isEmpty(news)) return true
@@ -179,7 +183,10 @@ class Run {
     return !(await Promise.all(sending)).includes(false)
   }
 
-  /** After a failure, each run tries that target again. A letter that arrives ends the failure, so it says that. */
+  /**
+   * Returns the news for one target. If its last delivery has failed, the news also says that this failure is over,
+   * which is true as soon as the message arrives.
+   */
   #newsFor(target: Target, now: Now): News {
     const receipts = this.#receiptsOf(target)
     const failure = this.memory.own.failures.find((each) => each.target === targetId(target))
@@ -194,7 +201,7 @@ class Run {
       : { ...news, missed: [...news.missed, ended] }
   }
 
-  /** As the cluster knows it, because that name is in the findings. */
+  /** Returns the member's name as the cluster knows it, because the findings use that name. */
   #memberName(member: number): string | undefined {
     const reports = this.#nodes instanceof Error ? [] : this.#nodes.reports
     const members = reports.flatMap((report) => (report.ok ? report.status.members : []))
@@ -238,8 +245,8 @@ function withRun(
 }
 
 /**
- * The work goes on when the nodes cannot even be asked, such as without a certificate: that needs an alarm, too. A retired
- * machine does nothing, because it would speak in the name of the one that has replaced it.
+ * Runs `work` with the members' status, or with the error if they cannot be asked, because that needs an alarm too.
+ * On a machine that another one has replaced, `work` does not run: it would report under the new machine's name.
  */
 async function withNodes(
   context: Context,

@@ -6,7 +6,7 @@ import type { Texts } from '../texts/index.ts'
 import { verdictText } from '../verdict.ts'
 import type { News, Trouble } from './memory.ts'
 
-/** Chat services refuse long messages. */
+/** The most lines in one section of an alarm message. Chat services refuse long messages. */
 const LINES_MAX = 15
 const LINE_LENGTH_MAX = 700
 const HEADLINE_LENGTH_MAX = 100
@@ -16,11 +16,11 @@ type Heading = `alarm.${'begun' | 'remaining' | 'past' | 'over' | 'missed'}`
 export interface Letter {
   readonly subject: string
   readonly text: string
-  /** For programs that read a webhook. */
+  /** The alarm as structured data, for programs that receive the webhook. */
   readonly data: object
 }
 
-/** The member that reports. The host name alone says nothing in a container. */
+/** The member that sends an alarm. Its name is shown, because a container's host name tells nothing. */
 type Sender = Pick<Config, 'cluster' | 'id'> & { readonly members: readonly { id: number; name: string }[] }
 
 export function letterOf(
@@ -54,7 +54,8 @@ export function letterOf(
   const allClear = assessment && allClearOf({ begun, missed, over, remaining }, assessment, texts)
   const [ended] = worstFirst([...over, ...missed])
   const solved = ended && `${texts.get('alarm.over')} ${headlineOf(ended.text)}`
-  // The subject of an alarm must not say that all works. Nor has it room for the names.
+  // While a service is stopped, the subject is the verdict without the names in parentheses, which would not fit.
+  // Otherwise the subject names a recovery or a trouble, and never says that all works.
   const headline =
     verdict && isStopped(verdict)
       ? headlineOf(opening!.split(' (')[0]!)
@@ -84,7 +85,7 @@ export function letterOf(
   }
 }
 
-/** The subject for the end of a stop, unless something bad has begun. */
+/** Returns the subject that says that stopped services work again. There is none if a bad trouble has begun. */
 function allClearOf({ begun, over }: News, assessment: Assessment, { language }: Texts): string | undefined {
   const isBad = ({ severity }: Trouble) => severity === 'bad'
   const before = new Set(over.flatMap(({ nature, stopped = [] }) => (nature === 'outage' ? stopped : [])))
@@ -95,7 +96,7 @@ function allClearOf({ begun, over }: News, assessment: Assessment, { language }:
   return caveat ? `${text}. ${caveat}` : text
 }
 
-/** It has every part of a real alarm, so a receiver that takes the test takes those too. */
+/** Returns a test alarm. It has the form of a real one, so a receiver that accepts it also accepts real alarms. */
 export function testLetter(texts: Texts, sender: Sender): Letter {
   const begun = [{ key: 'test', severity: 'warn', text: texts.get('alarm.testLine') }] as const
   return {
@@ -105,8 +106,8 @@ export function testLetter(texts: Texts, sender: Sender): Letter {
 }
 
 /**
- * Outages, then what is bad, then what has just happened, then the warnings. A cut line comes before the clients that it
- * has cut off.
+ * Sorts troubles: outages first, then bad ones, then past events, then warnings.
+ * A broken connection between members comes before the clients that it has cut off.
  */
 function worstFirst(troubles: readonly Trouble[]): Trouble[] {
   const rank = ({ key, nature, severity }: Trouble) => {
@@ -124,15 +125,16 @@ function worstFirst(troubles: readonly Trouble[]): Trouble[] {
   return troubles.toSorted((one, other) => rank(one) - rank(other))
 }
 
-/** The first sentence of a finding says what is so. */
+/** Returns the first sentence of a finding, which states the problem, shortened for a subject line. */
 function headlineOf(text: string): string {
   const letters = [...text.replace(/\s+/g, ' ').split(/\.(?: |$)/)[0]!]
   return letters.slice(0, HEADLINE_LENGTH_MAX).join('') + (letters.length > HEADLINE_LENGTH_MAX ? '...' : '')
 }
 
-/** The lines of each cause. What several members say alike is one line. */
+/** Groups troubles by cause, and returns the lines of each group. Equal texts of several members become one line. */
 function causesOf(troubles: readonly Trouble[]): string[][] {
-  // Solved troubles come from several looks, so the cause of one may be a part of another.
+  // A trouble is indented only below a top-level cause.
+  // Solved troubles come from several runs, so a cause may itself be a part of another cause.
   const keys = new Set(troubles.filter(({ partOf }) => partOf === undefined).map(({ key }) => key))
   const causes = troubles.filter(({ partOf }) => partOf === undefined || !keys.has(partOf.key))
   return [...new Map(causes.map(({ key, text }) => [text, key]))].map(([text, key]) => {
@@ -141,7 +143,7 @@ function causesOf(troubles: readonly Trouble[]): string[][] {
   })
 }
 
-/** A finding ends with its cure, so a long one loses its middle. */
+/** Shortens a long line in the middle, because a finding ends with the advice that the reader needs. */
 function shortened(line: string): string {
   const half = LINE_LENGTH_MAX / 2
   return line.length <= LINE_LENGTH_MAX ? line : `${line.slice(0, half)} ... ${line.slice(-half)}`

@@ -1,30 +1,39 @@
 import type { Service, Topic } from '@tranca/health'
 import type { Target } from './settings.ts'
 
-/** Something that is wrong now. */
+/** A problem of the cluster about which the alarm job sends messages. */
 export interface Trouble {
-  /** The same for the same trouble, although its figures change. */
+  /** The trouble's identity. It stays the same while the figures in its text change. */
   readonly key: string
   readonly severity: 'warn' | 'bad'
   readonly text: string
-  /** A state file may lack it. */
+  /** The topic of the finding. It is absent in some troubles that were read from a state file. */
   readonly topic?: Topic | undefined
-  /** `outage`: it keeps ERPs from being served. `past`: it is over already, so it is sent at once, and never solved. */
+  /**
+   * `outage`: the trouble keeps ERPs from being served.
+   * `past`: it is an event that is over already, so it is sent at once, and never reported as solved.
+   */
   readonly nature?: 'outage' | 'past' | undefined
-  /** The key of the trouble that names its cause. `isImplied`: it says nothing more than that one. */
+  /** The key of the trouble that causes this one. `isImplied` is true if this one adds no information to it. */
   readonly partOf?: { readonly key: string; readonly isImplied: boolean } | undefined
-  /** The services that were stopped when it was found. */
+  /** The services that were stopped when this trouble was found. */
   readonly stopped?: readonly Service[] | undefined
 }
 
-/** The last thing that happened between one trouble and one target. All members keep all receipts. */
+/** The latest delivery state of one trouble at one alarm target. All members keep all receipts. */
 export interface Receipt extends Trouble {
   readonly target: string
-  /** The target has `accepted` the alarm, its delivery has `failed`, or the target has heard of its end (`closed`). */
+  /**
+   * `accepted`: the target has the alarm. `failed`: the delivery has failed.
+   * `closed`: the target knows that the trouble is over.
+   */
   readonly state: 'accepted' | 'failed' | 'closed'
-  /** Of two receipts for the same trouble and target, the larger stamp wins. It grows also when a clock is wrong. */
+  /**
+   * The receipt's version, which grows even if a clock is wrong.
+   * Of two receipts for the same trouble and target, the one with the larger stamp counts.
+   */
   readonly stamp: number
-  /** The member that has seen the trouble. */
+  /** The id of the member that has found the trouble. */
   readonly witness: number
 }
 
@@ -36,11 +45,11 @@ export interface Failure {
   readonly reason: string
 }
 
-/** What the alarm job of one member knows. It has copies on disk and at every node. */
+/** The state of one member's alarm job between its runs. Copies are on its disk and at every member. */
 export interface Memory {
-  /** The copy with the largest one is the newest. */
+  /** The version of the job's state. The copy with the largest serial is the newest. */
   readonly serial: number
-  /** The troubles of its last look, and since when it sees them. */
+  /** The troubles that the job's last run has found, each with the time at which it was first found. */
   readonly seen: readonly { readonly key: string; readonly sinceMs: number }[]
   readonly failures: readonly Failure[]
   readonly receipts: readonly Receipt[]
@@ -49,31 +58,34 @@ export interface Memory {
 export interface News {
   readonly begun: readonly Trouble[]
   readonly over: readonly Trouble[]
-  /** They have ended before their alarm could be delivered. */
+  /** The troubles that ended before their alarm could be delivered. */
   readonly missed: readonly Trouble[]
-  /** What else is wrong now. Alone it is no news. */
+  /** The other current troubles. They are listed in a message, but cause none by themselves. */
   readonly remaining: readonly Trouble[]
 }
 
 export interface Now {
-  /** Of the day, as people count it. */
+  /** The current local time, in minutes since midnight. */
   readonly minute: number
   readonly troubles: readonly Trouble[]
   hasLasted(trouble: Trouble): boolean
-  /** Whether a trouble that is not found now may still be there. */
+  /** Returns true if the receipt's trouble may still exist, although this run has not found it. */
   mayRemain(receipt: Receipt): boolean
 }
 
-/** A member that was away may bring an old receipt, and only a closed one can outdate it. */
+/** How many receipts of solved troubles are kept. They overrule the old receipts that a returning member brings. */
 const CLOSED_MAX = 200
-/** The runs of the job are not exactly a minute apart. */
+/** The tolerance for the age of a trouble, because the job's runs are not exactly a minute apart. */
 const JITTER_MS = 5_000
 
 export function hasLasted(forMs: number, afterMinutes: number): boolean {
   return forMs >= afterMinutes * 60_000 - JITTER_MS
 }
 
-/** Each trouble is sent when it has lasted a while, until the target accepts it; and then once that it is over. */
+/**
+ * Decides what to send to a target. A trouble is sent once it has lasted long enough, and again until the target
+ * accepts it. One more message says that it is over.
+ */
 export function newsFor(target: Target, receipts: readonly Receipt[], now: Now): News {
   const isQuiet = target.quiet !== undefined && isWithin(now.minute, target.quiet)
   const maySend = ({ severity }: Trouble) => severity === 'bad' || !isQuiet
@@ -87,7 +99,7 @@ export function newsFor(target: Target, receipts: readonly Receipt[], now: Now):
       return trouble.nature === 'past'
         ? !receipts.some(({ key }) => key === trouble.key)
         : now.hasLasted(trouble) && !followsFromSent(trouble)
-    // A warning that has become bad is news again.
+    // Send a known trouble again if its delivery has failed, or if it has risen from a warning to `bad`.
     return receipt.state === 'failed' || (receipt.severity === 'warn' && trouble.severity === 'bad')
   }
   const keys = new Set(found.map(({ key }) => key))
@@ -96,7 +108,7 @@ export function newsFor(target: Target, receipts: readonly Receipt[], now: Now):
     .sort((one, other) => other.stamp - one.stamp)
   const failed = absent.filter(({ state }) => state === 'failed')
   const due = found.filter(maySend)
-  // To the ERPs, an outage that has only changed its cause is the same outage.
+  // An outage is not reported as over while another one exists, because the ERPs are still not served.
   const isOut = now.troubles.some(({ nature }) => nature === 'outage')
   const isOver = (receipt: Receipt) => !now.mayRemain(receipt) && !(isOut && receipt.nature === 'outage')
   const remains = ({ key, nature, severity }: Trouble) =>
@@ -108,7 +120,8 @@ export function newsFor(target: Target, receipts: readonly Receipt[], now: Now):
     missed: failed.filter((receipt) => !now.mayRemain(receipt)),
   }
   if (isEmpty(news)) return news
-  // A letter names all that is bad, with its parts. That counts as their alarm, or the next letter would only repeat it.
+  // A message also lists the bad troubles that are not due yet, with their parts.
+  // Count these as sent, or the next message would only repeat them.
   const named = new Set([...news.begun, ...news.remaining].map(({ key }) => key))
   const early = due
     .filter((trouble) => trouble.nature !== 'past' && !open.has(trouble.key) && !isNew(trouble))
@@ -129,7 +142,7 @@ export interface Attempt {
   readonly isAccepted: boolean
 }
 
-/** The new receipts after an attempt to send the news. `before` are those of that target. */
+/** Returns the new receipts after an attempt to send the news. `before` has the target's earlier receipts. */
 export function receiptsOf(
   news: Omit<News, 'remaining'>,
   before: readonly Receipt[],
@@ -140,7 +153,7 @@ export function receiptsOf(
   const write = (trouble: Trouble, state: Receipt['state']): Receipt => {
     const { key, nature, partOf, severity, stopped, text, topic } = trouble
     const next = (known.get(key)?.stamp ?? 0) + 1
-    // A failure never outdates what another member has delivered meanwhile.
+    // A failed delivery gets the smallest possible stamp, so it never overrules another member's successful one.
     const stamp = state === 'failed' ? next : Math.max(next, nowMs)
     const witness = 'witness' in trouble ? (trouble as Receipt).witness : member
     return {
@@ -168,7 +181,7 @@ export function receiptsOf(
     .map((each) => write(each, 'failed'))
 }
 
-/** The last receipt for each trouble and target, the oldest first. */
+/** Returns the latest receipt for each trouble and target, the oldest first. */
 export function merged(all: readonly Receipt[]): Receipt[] {
   const last = new Map<string, Receipt>()
   for (const receipt of all.toSorted((one, other) => one.stamp - other.stamp || rank(one) - rank(other))) {
@@ -184,12 +197,12 @@ export function nameOf({ key, target }: Receipt): string {
   return `${target} ${key}`
 }
 
-/** With equal stamps, a delivery wins. */
+/** Orders receipts that have equal stamps, so that a successful delivery overrules a failed one. */
 function rank({ state }: Receipt): number {
   return ['failed', 'accepted', 'closed'].indexOf(state)
 }
 
-/** @param range such as `22:00-07:00`, which goes past midnight */
+/** Returns true if a minute of the day is in a range such as `22:00-07:00`, which may go past midnight. */
 function isWithin(minute: number, range: string): boolean {
   const [from = 0, to = 0] = range.split('-').map((time) => {
     const [hours = 0, minutes = 0] = time.split(':').map(Number)

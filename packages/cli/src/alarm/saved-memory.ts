@@ -42,13 +42,13 @@ const current = z.object({
   ),
 })
 
-/** Version 1 of the state file: a list for each target, by its whole address. */
+/** Version 1 of the alarm job's state file. It has a list of troubles under the full address of each target. */
 const version1 = z.record(
   z.string(),
   z.array(trouble.extend({ sinceMs: z.number(), isTold: z.boolean(), isOver: z.boolean() })),
 )
 
-/** Stands for a name that may be secret, such as the address of a webhook. */
+/** Returns a short hash that replaces a name that may be secret, such as the URL of a webhook. */
 export function idOf(name: string): string {
   return createHash('sha256').update(name).digest('hex').slice(0, 16)
 }
@@ -57,7 +57,7 @@ export function textOf(memory: Memory): string {
   return JSON.stringify({ version: 2, ...memory })
 }
 
-/** What cannot be read is as good as nothing: then an alarm is sent again. */
+/** Parses the alarm job's saved state. Returns undefined if it is unreadable, so its alarms are sent again. */
 export function parseMemory(text: string): Memory | undefined {
   try {
     const value: unknown = JSON.parse(text)
@@ -91,7 +91,7 @@ function fromVersion1(targets: z.infer<typeof version1>): Memory {
   }
 }
 
-/** The state file, and a spare one below /run for the time in which its disk takes nothing. */
+/** Stores the alarm job's state in a file, or in a spare file below /run while the disk cannot be written. */
 export class StateFile {
   readonly #file: string
   readonly #spare: string | undefined
@@ -113,14 +113,14 @@ export class StateFile {
     })
   }
 
-  /** `error` is that of the state file, also if the spare one has taken the memory. */
+  /** Saves the job's state. `error` says why the main file was not written, even if the spare file was. */
   write(memory: Memory): { readonly isKept: boolean; readonly error: Error | undefined } {
     const spare = this.#spare
     const error = errorOf(() => writeWhole(this.#file, textOf(memory), 0o600))
     if (spare === undefined) return { isKept: error === undefined, error }
     if (error !== undefined)
       return { isKept: errorOf(() => writeWhole(spare, textOf(memory), 0o600)) === undefined, error }
-    // One that stays does no harm: its serial is lower.
+    // A spare file that cannot be deleted does no harm, because the main file has a higher serial.
     errorOf(() => rmSync(spare, { force: true }))
     return { isKept: true, error }
   }

@@ -12,7 +12,7 @@ const quiet = z
     params: { 'pt-BR': "esperavam-se dois horários, como '22:00-07:00'" },
   })
 
-/** A server: protocol, host and port. A login does not belong into an address, because messages name the address. */
+/** Returns true if a URL has only a protocol, a host and a port. A login is refused, because messages show the URL. */
 function isServer(text: string, protocols: readonly string[]): boolean {
   if (!URL.canParse(text)) return false
   const { hash, hostname, password, pathname, protocol, search, username } = new URL(text)
@@ -26,16 +26,16 @@ function isServer(text: string, protocols: readonly string[]): boolean {
 
 const smtp = z
   .strictObject({
-    /** `smtp:` begins TLS with STARTTLS; `smtps:` has it from the start. */
+    /** The mail server. `smtp:` begins TLS with STARTTLS, and `smtps:` uses TLS from the start. */
     url: z.string().refine((text) => isServer(text, ['smtp:', 'smtps:']), {
       error: 'expected smtp://host:port or smtps://host:port, without user and password',
       params: { 'pt-BR': 'esperava-se smtp://host:porta ou smtps://host:porta, sem usuário e senha' },
     }),
-    /** Default: the user if that is an address, else the receiver. */
+    /** The sender's address. The default is `user` if that is a mail address, and otherwise the recipient. */
     from: z.email().optional(),
     user: z.string().min(1).optional(),
     password: z.string().min(1).optional(),
-    /** `false` is for a relay in the own network that has no TLS. */
+    /** Whether TLS is required. `false` is for a mail relay in the local network that has no TLS. */
     tls: z.boolean().default(true),
   })
   .refine(({ password, user }) => (user === undefined) === (password === undefined), {
@@ -52,11 +52,11 @@ const target = z
   .strictObject({
     mail: z.email().optional(),
     webhook: z.url({ protocol: /^https?$/ }).optional(),
-    /** Of a webhook. Default: see `webhookBody`. */
+    /** The format of a webhook's body. `webhookBody` describes the formats and the default. */
     format: z.enum(['text', 'teams', 'json']).optional(),
-    /** A program and its arguments; no shell reads them. */
+    /** A program that gets the alarm, and its arguments. It runs without a shell. */
     command: z.array(z.string().min(1)).min(1).max(50).optional(),
-    /** `bad`: not of warnings. */
+    /** The lowest severity that this target gets. With `bad`, it gets no warnings. */
     from: z.enum(['warn', 'bad']).default('warn'),
     /** The quiet hours. During them, only findings of the severity `bad` are sent, and the others wait. */
     quiet: quiet.optional(),
@@ -77,14 +77,17 @@ const target = z
 const schema = z
   .strictObject({
     language: z.enum(languages).optional(),
-    /** What is over sooner is not sent. */
+    /** How long a trouble must last before an alarm is sent. */
     afterMinutes: z.int().min(0).max(1_440).default(2),
     smtp: smtp.optional(),
-    /** Without `smtp`: any program that takes a mail as `sendmail -t` does, such as msmtp. */
+    /** The program that sends mail if `smtp` is not set. It must work like `sendmail -t`, as msmtp does. */
     sendmail: z.string().min(1).default('/usr/sbin/sendmail'),
-    /** File (PEM) with an authority of your own, for webhooks, the proxy and the mail server. Relative to this file. */
+    /**
+     * A PEM file with a further certificate authority to trust for webhooks, the proxy and the mail server.
+     * The path is relative to the settings file.
+     */
     ca: z.string().min(1).optional(),
-    /** For webhooks by https. */
+    /** The proxy through which HTTPS webhooks are sent. */
     proxy: z
       .string()
       .refine((text) => isServer(text, ['http:', 'https:']), {
@@ -101,7 +104,7 @@ const schema = z
         params: { 'pt-BR': 'esperava-se usuário:senha' },
       })
       .optional(),
-    /** Gets a sign of life every minute while the cluster serves. */
+    /** The URL of an outside monitoring service, which is called every minute while the cluster serves. */
     watcher: z.url({ protocol: /^https?$/ }).optional(),
     targets: z.array(target).max(20).default([]),
   })
@@ -120,19 +123,28 @@ export type AlarmSettings = z.infer<typeof schema>
 export type Smtp = z.infer<typeof smtp>
 export type Target = AlarmSettings['targets'][number]
 
-/** Its `ca` is the text of the file. @throws FileError that names line, field and what was expected */
+/**
+ * Reads the alarm settings. In the result, `ca` is the content of the PEM file and not its path.
+ * @throws FileError that names the line, the field and what was expected
+ */
 export function readSettings(file: string): AlarmSettings {
   const settings = withoutValues(() => check(readYaml(file), file, schema))
   const { ca } = settings
   return ca === undefined ? settings : { ...settings, ca: readPem(resolve(dirname(file), ca)) }
 }
 
-/** For settings that are not in a file yet. @throws FileError that names field and what was expected */
+/**
+ * Checks alarm settings that are not in a file yet.
+ * @throws FileError that names the field and what was expected
+ */
 export function checkSettings(value: unknown, source: string): AlarmSettings {
   return withoutValues(() => check({ value, lineOf: () => undefined }, source, schema))
 }
 
-/** Many values of this file are secrets, and YAML reads a password that begins with `*` as an alias. */
+/**
+ * Runs `read`, and removes the values from its errors, because many alarm settings are secrets.
+ * It also hides the names of aliases: YAML reads a password that begins with `*` as an alias.
+ */
 function withoutValues(read: () => AlarmSettings): AlarmSettings {
   try {
     return read()

@@ -4,13 +4,16 @@ import { limits } from '@tranca/protocol'
 import { type Memory, merged, type Receipt } from './memory.ts'
 import { parseMemory, textOf } from './saved-memory.ts'
 
-/** Long enough for two jobs that wait for a dead relay. Then this job sends without its turn. */
+/**
+ * How long an alarm job waits for its turn before it sends anyway.
+ * That is enough for two other jobs to time out on a dead mail server.
+ */
 const TURN_WAIT_MS = 40_000
 const POLL_MS = 250
-/** A job that has not reported for this long no longer testifies that a trouble is there. */
+/** The age after which the troubles in another job's report no longer count as current. */
 const WITNESS_MS = 150_000
 
-/** What `doctor` learns of a job's settings. */
+/** The summary of an alarm job's settings that the members keep for `doctor`. */
 export interface JobFacts {
   readonly member: number
   readonly targets: number
@@ -18,13 +21,13 @@ export interface JobFacts {
   readonly receivers?: readonly string[]
 }
 
-/** The nodes that have answered, and the way to them. */
+/** The connection to the cluster, and the result of asking each member for its status. */
 export interface Nodes {
   readonly admin: Admin
   readonly reports: readonly NodeReport[]
 }
 
-/** The memory of this member's job, joined with those of the other jobs through every node that answers. */
+/** The state of this member's alarm job, merged with that of the other jobs through every member that answers. */
 export class SharedMemory {
   #own: Memory = { serial: 0, seen: [], failures: [], receipts: [] }
   #others = new Map<number, { readonly ageMs: number; readonly memory: Memory }>()
@@ -45,7 +48,7 @@ export class SharedMemory {
     this.#own = { ...this.#own, ...change, serial: this.#own.serial + 1 }
   }
 
-  /** Whether another member has found this trouble, and still finds it. Members may see different things. */
+  /** Returns true if the other member that has found this trouble still finds it. Members may see different things. */
   isWitnessed({ key, witness }: Receipt): boolean {
     const other = this.#others.get(witness)
     return other !== undefined && other.ageMs < WITNESS_MS && other.memory.seen.some((one) => one.key === key)
@@ -55,12 +58,12 @@ export class SharedMemory {
     await this.#exchange({})
   }
 
-  /** It also ends this job's turn. Returns whether any node has taken the report. */
+  /** Sends the job's state to the members, which ends its turn to send. Returns true if any member has taken it. */
   async publish(): Promise<boolean> {
     return (await this.#exchange({ report: this.#report() })).length > 0
   }
 
-  /** Jobs that run at the same moment send one after the other. The first node that answers gives the turns. */
+  /** Waits until no other alarm job is sending. The answering member with the lowest id decides whose turn it is. */
   async takeTurn(): Promise<void> {
     const untilMs = performance.now() + TURN_WAIT_MS
     while (performance.now() < untilMs) {
@@ -70,7 +73,10 @@ export class SharedMemory {
     }
   }
 
-  /** Returns the answers in the order of the nodes' ids. A node that fails to answer is left out. */
+  /**
+   * Sends the job's report to each member, and merges the reports that come back.
+   * Returns the answers in the order of the members' ids, without those that have failed.
+   */
   async #exchange(request: { report?: ReturnType<typeof reportOf>; wantsTurn?: boolean }) {
     if (this.#nodes === undefined) return []
     const { admin, reports } = this.#nodes
@@ -110,7 +116,7 @@ function reportOf(job: JobFacts, memory: Memory) {
   return { ...job, failures, memory: textOf(fitted(memory)) }
 }
 
-/** What does not fit is not shared, and another member may then send it a second time. The newest receipts stay. */
+/** Drops the oldest entries until the job's state fits into a report. Another member may send their alarms again. */
 function fitted(memory: Memory): Memory {
   if (Buffer.byteLength(textOf(memory)) <= limits.alarmMemorySizeMax) return memory
   const shorter = <T>(items: readonly T[]) => items.slice(Math.ceil(items.length / 10))

@@ -12,12 +12,12 @@ export function nameOfTarget({ command, mail, webhook }: Target): string {
   return mail ?? command?.[0] ?? new URL(webhook!).host
 }
 
-/** The ids of the targets and of the watcher. */
+/** Returns the ids of the alarm targets and of the outside watcher. */
 export function receiverIds({ targets, watcher }: Receivers): Set<string> {
   return new Set([...targets.map(targetId), ...(watcher === undefined ? [] : [idOf(watcher)])])
 }
 
-/** The same for all settings that send to the same receivers. */
+/** Returns a digest that is equal for all alarm settings with the same receivers. */
 export function digestOfTargets(settings: Receivers): string {
   return idOf([...receiverIds(settings)].sort().join(' '))
 }

@@ -22,10 +22,10 @@ import { findingText } from '../findings.ts'
 import type { Texts } from '../texts/index.ts'
 import type { Trouble } from './memory.ts'
 
-/** What one look at the cluster has found. */
+/** The result of one examination of the cluster by the alarm job. */
 export interface Look extends Assessment {
   readonly troubles: readonly Trouble[]
-  /** Whether a trouble that is not among them may still be there: this look could not see it, or it has become worse. */
+  /** Returns true if an earlier trouble may still exist: this examination could not see it, or it has become worse. */
   isUndecided(trouble: Pick<Trouble, 'key' | 'topic'>): boolean
   readonly isServing: boolean
 }
@@ -34,7 +34,7 @@ const SILENCE = 'silence'
 const GATE_UNITS = ['gateHasUnit', 'moreGateUnits']
 const STUCK_LOCKS: FindingCode[] = ['lockRefuses', 'lockStuck', 'locksStuck', 'manyLocksStuck']
 
-/** A trouble that has turned into a worse one is not solved. */
+/** The worse findings into which each finding can turn. A trouble that has turned into one is not solved. */
 const WORSE: Readonly<Record<string, FindingCode | FindingCode[] | typeof MEMORY_FULL>> = {
   certificateEnds: 'certificateEnded',
   certificateNotRenewed: 'certificateEnded',
@@ -43,7 +43,7 @@ const WORSE: Readonly<Record<string, FindingCode | FindingCode[] | typeof MEMORY
   diskLow: 'diskFull',
   gapsDue: 'gapsOverdue',
   licenseEnds: 'licenseEnded',
-  // The same lock still keeps others out, in another way, or with more or fewer other locks.
+  // The findings about stuck locks replace each other, because the same lock still keeps users out.
   ...Object.fromEntries(STUCK_LOCKS.map((code) => [code, STUCK_LOCKS])),
   [MEMORY_TIGHT]: MEMORY_FULL,
   oneHardlock: 'noHardlock',
@@ -56,7 +56,7 @@ const WORSE: Readonly<Record<string, FindingCode | FindingCode[] | typeof MEMORY
   votesNone: ['votesSingle', 'votesInvited', 'disksHang'],
 }
 
-/** No member answers, so nothing else is known. */
+/** Returns the result of an examination in which no member has answered. */
 export function lookOfSilence(text: string): Look {
   return {
     ...assess(undefined),
@@ -86,7 +86,7 @@ export function lookOf(facts: Facts, texts: Texts): Look {
   const isUndecided: Look['isUndecided'] = ({ key, topic = 'cluster' }) => {
     const [code = '', first = '', second = ''] = key.split(' ')
     if (code === SILENCE) return false
-    // A member that is still away may have a finding with another code by now.
+    // A silent member is not reported as back while it is away, even if its finding now has another code.
     if (code === 'memberSilent') return away.includes(first)
     if (!facts.isLed || unseen.includes(first) || unseen.includes(second)) return true
     const hasAllNumbers = facts.numbering !== undefined && facts.numbering.unread === undefined
@@ -103,7 +103,10 @@ export function lookOf(facts: Facts, texts: Texts): Look {
   return { verdict, worstFinding, troubles, isUndecided, isServing: isServing(facts) }
 }
 
-/** All members hear of numbers from the leader. So the end of their stop need not wait for the member that has reported it. */
+/**
+ * Returns true if a trouble is over only when the member that has found it says so.
+ * That is not needed when stopped numbering works again, because all members learn this from the leader.
+ */
 export function needsWitness({ stopped, topic }: Trouble, verdict: ClusterVerdict): boolean {
   return !(topic === 'numbers' && stopped?.includes(topic) && verdict.numbers.state === 'works')
 }

@@ -1,12 +1,12 @@
 import type { Letter } from './letter.ts'
 import type { Target } from './settings.ts'
 
-/** These answer 400 to a field that they do not know. */
+/** The webhook hosts that answer 400 if the body has a field that they do not know. */
 const STRICT_HOSTS: ReadonlySet<string> = new Set(['chat.googleapis.com'])
 
 /**
- * `text` has only the field that chats show. `teams` is the Adaptive Card that a workflow of Microsoft Teams expects. `json`
- * adds the troubles for a program. Without a format the receiver may be a chat or a program, so it gets what both need.
+ * Returns a webhook's body in the target's format. `text` has only the field that chats show. `teams` is an Adaptive
+ * Card for Microsoft Teams. `json` adds the troubles as data. The default serves both chats and programs.
  */
 export function webhookBody({ format, webhook }: Target, { data, subject, text }: Letter): object {
   const forChat = { text: withoutMentions(`${subject}\n${text}`) }
@@ -33,12 +33,15 @@ export function webhookBody({ format, webhook }: Target, { data, subject, text }
   }
 }
 
-/** A `TextRun` is not read as Markdown, so names that users chose stay text. */
+/** Returns a paragraph of a Teams card. A `TextRun` is not read as Markdown, so users' names cannot add markup. */
 function paragraph(text: string, look: object = {}): object {
   return { type: 'RichTextBlock', inlines: [{ type: 'TextRun', text, ...look }] }
 }
 
-/** Users choose the names of sequences and clients. In a chat, `<!channel>` and `@everyone` would call everybody, and `@sales` a group. */
+/**
+ * Disarms chat mentions such as `<!channel>`, `@everyone` and `@sales`, which users could put into the names of
+ * sequences and clients.
+ */
 function withoutMentions(text: string): string {
   return text.replaceAll('<', '‹').replace(/@(?=all\b|channel\b|everyone|here)|(?<!\w)@(?=\w)/gi, '@\u200b')
 }

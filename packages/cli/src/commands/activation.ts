@@ -18,12 +18,14 @@ import { formatMoment } from '../durations.ts'
 import { complaint, failed, usage } from '../errors.ts'
 import { sayChanges } from './key-changes.ts'
 
-/** The leader asks the vendor's service before it answers, perhaps at two addresses. */
+/**
+ * The timeout of an activation request. It is long because the leader may try two addresses of the vendor's service.
+ */
 const SERVICE_DEADLINE_MS = 45_000
 
 type ServiceAnswer = ResultOf<'activation.refresh'>
 
-/** `tranca activate`, and `tranca request` for clusters without a way to the vendor. */
+/** Adds `tranca activate`, and `tranca request` for clusters that cannot reach the vendor. */
 export function addActivation(kit: Kit, program: Command): void {
   leaf(
     kit,
@@ -64,7 +66,7 @@ export function addActivation(kit: Kit, program: Command): void {
   )
 }
 
-/** `tranca key refresh`, `emergency` and `release`. */
+/** Adds `tranca key refresh`, `emergency` and `release`. */
 export function addKeyService(kit: Kit, key: Command): void {
   leaf(
     kit,
@@ -142,7 +144,7 @@ async function activate(
   })
 }
 
-/** Before any call: the last character of both says whether the others are right. */
+/** Checks a typed installation id or one-time code by its check character, and turns a mistake into a usage error. */
 function checked<T>(name: string, check: () => T): T {
   try {
     return check()
@@ -168,7 +170,7 @@ async function refresh(context: Context, { dryRun = false }: { dryRun?: boolean 
 function sayRefreshed({ out }: Context, { serial, validity, nextMs }: ServiceAnswer): void {
   const next = nextMs === undefined ? undefined : formatMoment(nextMs)
   out.say('say.refreshed', { serial, state: out.word(validity), next })
-  // The vendor has just answered, so only the end of the key can be the reason.
+  // The vendor has just answered, so a key that is still in contingency must have reached its end.
   if (validity === 'contingency') out.warn('say.contractEnds')
 }
 
@@ -182,7 +184,7 @@ async function emergency(context: Context, options: { reason?: string; out?: str
   if (path !== undefined) writeFile('--out', path, answer.file ?? '')
   out.data(answer, () => {
     const { installed, serial, validity, emergencyLeft: left } = answer
-    // The same day has the same key.
+    // The vendor gives the same emergency key for the same day, so the cluster may have it already.
     if (installed) out.say('say.keyInstalled', { serial, state: out.word(validity) })
     else out.say('say.emergencyKnown')
     if (path !== undefined) out.say('say.emergencyFile', { file: path })
@@ -214,7 +216,7 @@ async function request(context: Context, options: { out?: string; code?: boolean
     if (options.code !== true) return
     out.line(texts.get('say.requestCode', { page: page === '' ? '-' : page }))
     out.raw(`\n  ${installationId}\n  ${code}\n\n`)
-    // A phone opens the page with the code in it.
+    // Print a QR code, with which a phone opens the portal's page with the request code filled in.
     if (page !== '')
       out.raw(`${renderUnicodeCompact(requestLinkOf(page, installationId, code), { border: 2 })}\n`)
     out.line(texts.get('say.requestThen'))
@@ -229,7 +231,7 @@ function writeFile(flag: string, path: string, text: string): void {
   }
 }
 
-/** What came, went and changed, as for a key that somebody installs by hand. */
+/** Prints what the vendor's new license key changes, and any notice from the vendor. */
 function sayNews(context: Context, answer: ServiceAnswer, before: KeyBody | undefined): void {
   const read = answer.file === undefined ? undefined : parseKeyFile(answer.file)
   if (read?.ok) sayChanges(context, { preview: answer, before, body: read.key.body })

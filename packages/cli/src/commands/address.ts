@@ -68,7 +68,7 @@ export function addAddress(kit: Kit, program: Command): void {
         throw complaint('notHelperAddress', { file })
       }
       if (!fstatSync(0).isSocket()) throw complaint('helperNeedsSocket')
-      // Of the files that are open, Node hands on the first three only: the socket comes as standard input.
+      // Node passes on only file descriptors 0 to 2. So a shell moves the socket from standard input to descriptor 3.
       const args = ['-c', 'exec "$0" "$@" 3<&0 0</dev/null', ...helperCommand(addressPlace(virtualAddress))]
       // Replace this process with the helper program that sets the virtual address.
       process.execve!('/bin/sh', ['/bin/sh', ...args], process.env)
@@ -77,7 +77,7 @@ export function addAddress(kit: Kit, program: Command): void {
   helper.options.find((option) => option.long === '--config')!.makeOptionMandatory()
 }
 
-/** Exactly one machine has the address when all is well. */
+/** Prints each member's state of the virtual address. Exits with 1 unless exactly one member has the address. */
 async function showStatus(context: Context): Promise<void> {
   const { out } = context
   const reports = await context.withAdmin((admin) => admin.statusOfAll())

@@ -47,7 +47,7 @@ async function raise(context: Context, options: Options): Promise<void> {
   try {
     settings = readSettings(config)
   } catch (error) {
-    // The slip in the settings is the error to show, also on a machine that has no member.
+    // Tell the cluster of the invalid settings. If that fails too, the user still gets the error about the settings.
     const report = async () => reportBadSettings(context, { own: loadConfig(node), stateFile }, error)
     if (!options.test) await report().catch(() => {})
     throw error

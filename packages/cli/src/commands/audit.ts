@@ -30,7 +30,7 @@ export function addAudit(kit: Kit, program: Command): void {
     },
     async (context, options: { readonly report?: string }, given: string) => {
       const directory = nodeDirectory(given)
-      // Loads the node's code only here: other commands do not need it.
+      // The member's code is imported only here, so that other commands start faster.
       const { auditDirectory } = await import('@tranca/node')
       const file = options.report === undefined ? undefined : await readReport(options.report)
       const report = await readAtRest(directory, () => auditDirectory(directory, file?.digest))
@@ -48,10 +48,13 @@ export function addAudit(kit: Kit, program: Command): void {
   )
 }
 
-/** The records of a removal get their digest when they are complete. */
+/** The time allowed for writing a removal's records. The cluster gets their digest only when they are complete. */
 const RECORDS_WRITTEN_MS = 86_400_000
 
-/** `attestedByMs`: by the file's own date, the cluster had its digest then. NaN: it has no date. */
+/**
+ * Returns the SHA-256 of a report file, and the time by which the cluster must have recorded that digest.
+ * The time comes from the date in the file, and is NaN if there is none.
+ */
 async function readReport(file: string): Promise<{ digest: string; attestedByMs: number }> {
   const hash = createHash('sha256')
   let head: string | undefined

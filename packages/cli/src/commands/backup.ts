@@ -100,7 +100,7 @@ async function take(context: Context, options: Options): Promise<void> {
   }
 }
 
-/** Prefers an up-to-date follower, because the leader has enough to do. */
+/** Chooses the member from which to take the backup. An up-to-date follower is preferred, to spare the leader. */
 async function chooseMember(
   context: Context,
   admin: Admin,
@@ -120,7 +120,7 @@ async function chooseMember(
 
 type Answered = Extract<NodeReport, { ok: true }>
 
-/** A follower may be at most this many entries behind. */
+/** How many log entries a follower may be behind, and still be preferred for a backup. */
 const lagMax = 1_000
 
 function byFitness(a: Answered, b: Answered): number {

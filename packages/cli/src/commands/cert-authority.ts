@@ -78,7 +78,10 @@ export function addAuthority(kit: Kit, cert: Command): void {
   )
 }
 
-/** If a change is under way, this offers its authority again: a member may have been replaced since. */
+/**
+ * Begins a change of the certificate authority. If one is under way, its new authority is offered to the members again,
+ * because a member may have been replaced since.
+ */
 async function begin(context: Context, options: ChangeOptions): Promise<void> {
   const permit = permitOf(options)
   const { io, out } = context
@@ -137,7 +140,7 @@ async function look(context: Context, config: string): Promise<Renewal> {
   throw new CliError('unreachable', 'no node answered', { lines: context.texts.get('say.startNodes') })
 }
 
-/** Meanwhile this member takes its own steps, as its timer would. */
+/** Waits until `behind` names no member. Meanwhile it takes this member's steps of the authority change. */
 async function waitFor(
   context: Context,
   { config, waitMs }: { readonly config: string; readonly waitMs: number },

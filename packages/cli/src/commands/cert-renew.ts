@@ -59,8 +59,8 @@ interface Renewed {
 }
 
 /**
- * Without a folder: the member's own certificates if it keeps the authority. Otherwise all that `tranca init` has made,
- * also where this machine uses them.
+ * Runs `tranca cert renew`. Without a folder, a member that keeps the authority renews its own certificates.
+ * Any other machine renews all certificates that `tranca init` has made, and their copies on this machine.
  */
 async function renew(
   context: Context,
@@ -107,7 +107,7 @@ function list({ out }: Context, files: readonly string[]): void {
   })
 }
 
-/** If `config` is the folder of a member, its ca.crt must accept the certificate: the authority may have changed. */
+/** Throws if `config` is a member's folder whose ca.crt refuses the certificate, as after a change of authority. */
 function mustBeAccepted(pem: string, { config, folder }: { config: string; folder: string }): void {
   const { ca, node } = memberFiles(config)
   const isMember = existsSync(ca) && existsSync(node.cert)
@@ -122,7 +122,7 @@ function allIn(folder: string): string[] {
   })
 }
 
-/** The folder of this machine, and those that were prepared for others, have their own files. */
+/** Finds the copies of the renewed certificates, in this machine's folder and in those prepared for other machines. */
 function copiesOf(renewed: readonly Renewed[], config: string): Renewed[] {
   const others = join(config, 'others')
   const machines = existsSync(others) ? readdirSync(others).map((name) => join(others, name)) : []
@@ -141,12 +141,12 @@ function sayCopies(
   { config, folder, renewed }: { config: string; folder: string; renewed: readonly Renewed[] },
 ): void {
   const node = join(config, 'node.crt')
-  // The authority may be kept on a machine that is no member.
+  // node.crt is absent if the authority is kept on a machine that is not a member.
   const own = existsSync(node) ? readGiven(config, node) : ''
   const admin = certificateFiles(folder).client('admin').cert
   for (const { file, pem } of renewed) {
     if (basename(dirname(file)) !== 'members' || pem === own) continue
-    // The first name in it is the one by which the machine was called.
+    // The first host in a member's certificate is the one that the administrator gave for its machine.
     const [host = '?'] = hostsIn(new X509Certificate(pem))
     const words = { name: basename(file, '.crt'), host, file, admin, to: config }
     out.say(process.platform === 'win32' ? 'say.renewCopyWindows' : 'say.renewCopy', words)
@@ -156,7 +156,7 @@ function sayCopies(
     out.say('say.renewPrograms', { names: programs.map(({ file }) => basename(file, '.crt')).join(', ') })
 }
 
-/** A certificate ends with its authority, however many days were asked for. */
+/** Warns if a certificate ends earlier than requested, because it cannot outlast its authority. */
 export function warnOfShort(
   { io, out }: Context,
   { days, file, pem }: Renewed & { readonly days: number },

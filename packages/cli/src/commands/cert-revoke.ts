@@ -12,7 +12,7 @@ import { exitCodes } from '../exit-codes.ts'
 import { given } from '../given-files.ts'
 import { rowLimit, warnOfMore } from '../pages.ts'
 
-/** `cert list`, `cert revoke` and `cert allow`: the list of clients that the cluster stores. */
+/** Adds `cert list`, `cert revoke` and `cert allow`, which manage the cluster's list of client credentials. */
 export function addRevocation(kit: Kit, cert: Command): void {
   const exits = ['ok', 'refused', 'usage', 'unreachable', 'timeout'] as const
   const name = ['<name>', 'argument.revokedName'] as const
@@ -74,9 +74,9 @@ export function addRevocation(kit: Kit, cert: Command): void {
 
 type Client = ResultOf<'credential.list'>['clients'][number]
 
-/** So that the table fits into 80 columns. */
+/** How many characters of a certificate's serial number are shown, so that the table fits into 80 columns. */
 const SERIAL_SHOWN = 16
-/** Fewer digits are a whole serial number, as of an authority that counts from 1. */
+/** The shortest abbreviation of a serial number. Fewer digits are taken as a whole serial number. */
 const DIGITS_MIN = 6
 
 async function list(context: Context, options: { limit?: string }, name: string | undefined): Promise<void> {
@@ -139,7 +139,10 @@ async function revoke(context: Context, options: RevokeOptions, name: string): P
   })
 }
 
-/** The lists show only the beginning of a serial number. With `--force`, one that matches nothing would look like success. */
+/**
+ * Expands an abbreviated serial number, as `cert list` shows it.
+ * Otherwise `--force` would revoke a serial number that does not exist, and report success.
+ */
 async function wholeSerial(context: Context, name: string, text: string): Promise<string> {
   const { isToken, plainSerial } = await import('@tranca/node/internal')
   const serial = isToken({ serial: text }) ? text : plainSerial(text)
@@ -173,12 +176,12 @@ async function allow(
   await mustKeepList(context)
   const { keyId, serial } = request
   const listed = async () => (await allCredentials(context)).filter((each) => each.serial === serial)
-  // A token does not say whose it is.
+  // An access token has no client name in it, so look up whose it is in the cluster's list.
   const owners = keyId === '' ? (await listed()).map((each) => each.name) : []
   if (owners.length > 0 && !owners.includes(name))
     throw usage(texts.get('say.tokenOtherName', { file, name, found: owners[0] }))
   await record(context, { ...rest, request: { ...request, force: options.force === true } })
-  // The configuration has a say, too.
+  // Read the credential's state back, because the members' configuration may still refuse it.
   const state = (await listed()).find((each) => each.name === name)?.state
   out.data({ name, serial, state }, () => state === 'valid' && out.say('say.allowed', { name, serial }))
   if (state === 'valid') return
@@ -206,7 +209,7 @@ async function credentialIn({ texts }: Context, name: string, file: string): Pro
   return found
 }
 
-/** An empty list, or a revocation without any effect, would look like success. */
+/** Throws if the cluster asks for no credentials. A revocation would then have no effect, but look like success. */
 async function mustKeepList(context: Context): Promise<void> {
   const principal = await context.withAdmin((admin) => admin.principal())
   if (principal.name === '') throw new CliError('NO_CREDENTIALS', 'the cluster asks for no credentials')

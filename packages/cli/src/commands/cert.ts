@@ -159,7 +159,7 @@ async function init(context: Context, options: InitOptions, folder: string): Pro
   const scope = { hosts: [...members.flatMap(({ hosts }) => hosts), ...also], permit: permitOf(options) }
   const made = await makeAuthority(cluster, { nowMs, days: Math.max(AUTHORITY_DAYS, days) }, scope)
   const authority = await Authority.open(made)
-  // Creates all of them before writing the first one, so that an error leaves no partial result.
+  // Create all certificates before writing the first one, so that an error leaves no partial result.
   const pairs: { readonly files: FilePair; readonly pair: CertifiedKey }[] = [
     { files: files.authority, pair: made },
   ]
@@ -196,14 +196,14 @@ async function wanted(options: InitOptions): Promise<CertifiedCluster> {
   if (options.members === undefined || options.cluster === undefined) {
     throw complaint('configOrCluster')
   }
-  // With --force, the cluster has had certificates before.
+  // `--force` replaces the certificates of an existing cluster, whose name need not be a DNS name.
   const cluster = options.force
     ? checkName('--cluster', options.cluster)
     : checkNewClusterName(options.cluster)
   return { cluster, members: membersOfList(options.members) }
 }
 
-/** The lines for a configuration. The paths are relative, because the files are used on another machine. */
+/** Returns the `tls` lines for a member's node.yml. The paths are relative, because another machine uses the files. */
 function configLines(name: string, tls: { ca: string; cert: string; key: string }): string {
   const lines = Object.entries(tls).map(([field, file]) => `  ${field}: ${basename(file)}`)
   return `# ${name}\ntls:\n${lines.join('\n')}\n\n`
@@ -246,7 +246,7 @@ async function issue(
     readonly folder: string
     readonly files: FilePair
     readonly subject: Subject
-    /** Where a copy of the authority's certificate goes. */
+    /** The path to which the authority's certificate is copied, if any. */
     readonly ca?: string
   },
 ): Promise<void> {
@@ -267,7 +267,7 @@ async function issue(
   })
 }
 
-/** @throws Exit `refused` if one of them is not valid now */
+/** Prints the certificates in the files. Exits with 1 if one of them is not valid now. */
 async function show(context: Context, _options: object, files: readonly string[]): Promise<void> {
   const { out, io } = context
   const { readCertificates } = await authorityRoom()

@@ -2,7 +2,7 @@ import type { Command } from 'commander'
 import { type Kit, leaf } from '../command-kit.ts'
 import { complaint } from '../errors.ts'
 
-/** Prints a script that completes the names of commands and options; it is made from the commands themselves. */
+/** Adds `tranca completion`, which prints a shell script that completes the names of commands and options. */
 export function addCompletion(kit: Kit, program: Command): void {
   leaf(
     kit,
@@ -37,7 +37,7 @@ export function addCompletion(kit: Kit, program: Command): void {
   )
 }
 
-/** What may follow each command: `'' -> lock, status...`, `lock -> list...`, `lock list -> --prefix...`. */
+/** Returns the words that may follow each command, such as `list` after `lock`, and `--prefix` after `lock list`. */
 function wordsByCommand(program: Command): ReadonlyMap<string, readonly string[]> {
   const words = new Map<string, readonly string[]>()
   const visit = (command: Command, path: string): void => {

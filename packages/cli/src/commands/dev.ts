@@ -13,7 +13,7 @@ import { startDevGateway } from '../gateway/dev-gateway.ts'
 import { wholeNumber } from '../numbers.ts'
 
 const DEFAULT_DIRECTORY = '.tranca/dev'
-/** Leaves room for the ports of peers and of health above it. */
+/** The highest value of `--port`. It leaves room above it for the members' other ports. */
 const PORT_MAX = 65_000
 
 interface DevOptions {
@@ -70,7 +70,8 @@ export function addDev(kit: Kit, program: Command): void {
       const stop = new AbortController()
       const signals = io.onSignal(['SIGINT', 'SIGTERM', 'SIGHUP'], () => stop.abort())
       let onLine: ((line: string) => void) | undefined
-      // The input also ends when the program that started this one is killed.
+      // A temporary cluster stops when its standard input ends, so it also stops if the program that started it is
+      // killed.
       const input = temporary
         ? io.onInputEnd?.(
             () => stop.abort(),
@@ -114,7 +115,7 @@ export function addDev(kit: Kit, program: Command): void {
         const { addresses, members, tls, directory } = cluster
         if (!temporary) out.say('say.devStarting', { count: members.length, directory })
         const own = tls && { ca: tls.ca, ...tls.admin }
-        // A temporary cluster takes neither the commands nor the usual port away from the developer's own one.
+        // A temporary cluster writes no connection file, so other commands still find the developer's own cluster.
         const connection = temporary
           ? undefined
           : writeDevConnection(io.env, { addresses, directory, tls: own })
@@ -162,7 +163,8 @@ export function addDev(kit: Kit, program: Command): void {
               if (tls) out.say('say.devSignIn')
               if (tls) out.say('say.devTls', { ca: tls.ca, cert: tls.client.cert, key: tls.client.key })
               out.say('say.devTry')
-              // Whoever started this with npx has no `tranca` in the other terminal.
+              // A user who has started this with npx has no `tranca` on the path, so the suggested commands use npx
+              // too.
               const npx = io.env.npm_command === 'exec' ? 'npx ' : ''
               for (const line of SUGGESTIONS) io.stderr.write(`  ${npx}${line}\n`)
               if (members.length > 2) {
@@ -185,7 +187,7 @@ export function addDev(kit: Kit, program: Command): void {
   )
 }
 
-/** Soft hardlocks come with a vendor, who must be the only one. */
+/** Returns a built-in vendor if the development cluster uses soft hardlocks. That excludes `--vendor-key`. */
 function vendorFor(directory: string, { hardlock, vendorKey, temporary }: DevOptions): DevVendor | undefined {
   if (temporary && vendorKey === undefined) hardlock ??= 'soft'
   if (hardlock === undefined) return undefined

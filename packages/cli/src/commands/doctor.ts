@@ -52,7 +52,7 @@ export function addDoctor(kit: Kit, program: Command): void {
   )
 }
 
-/** All that is known of the cluster. */
+/** Collects the facts about the cluster from which the findings are made. */
 export async function examine(context: Context, collect = collectFacts): Promise<Facts> {
   return context.withAdmin(async (admin) => {
     const reports = await settledReports(admin)
@@ -63,7 +63,7 @@ export async function examine(context: Context, collect = collectFacts): Promise
   })
 }
 
-/** By name, else by number. */
+/** Finds a member by its name, or else by its id. */
 function memberNamed({ best }: Facts, node: string): { readonly id: number; readonly name: string } {
   const found =
     best.members.find(({ name }) => name === node) ?? best.members.find(({ id }) => String(id) === node)
@@ -86,7 +86,7 @@ export function show(
   const all = findings.map((finding) => ({ ...finding, text: findingText(finding, texts) }))
   const lines = all
     .filter(({ text }, at) => all.findIndex((other) => other.text === text) === at)
-    // Several members may say the same, and only the leader's trouble stops the service.
+    // If several members have the same finding, keep the one that is marked as an outage, which is the leader's.
     .map((line) => all.find(({ outage, text }) => outage && text === line.text) ?? line)
   const causes = assessment ? byCause(lines) : lines.map((finding) => ({ finding, details: [], implied: [] }))
   const forPrograms = causes.flatMap(({ finding, details, implied }) => [
@@ -119,7 +119,7 @@ function dataOf({
   outage,
 }: Finding & { readonly text: string }): object {
   return {
-    // Programs know three severities, and a note asks for no work.
+    // The JSON output has only the severities `ok`, `warn` and `bad`. An `info` needs no action, so it becomes `ok`.
     severity: severity === 'info' ? 'ok' : severity,
     code,
     values,

@@ -2,7 +2,7 @@ import type { Facts } from '@tranca/health'
 import { cutLines, hungVoters } from '@tranca/health/internal'
 import type { Context } from '../context.ts'
 
-/** What is wrong with members that run and answer, by their names. */
+/** The faults of members that still answer: broken connections between them, and disks that hang. */
 export interface Faults {
   readonly cutLines?: readonly { readonly from: string; readonly to: string }[]
   readonly hungDisks?: readonly string[]

@@ -10,7 +10,10 @@ export interface ForceOptions {
   readonly reason?: string
 }
 
-/** Takes things away from whoever has them: `lock release --force`, `code release` and `semaphore release`. */
+/**
+ * Takes locks, record codes or permits from their holders, for `lock release --force`, `code release` and
+ * `semaphore release`.
+ */
 export async function takeAway(
   context: Context,
   kind: 'lock' | 'code' | 'semaphore',
@@ -38,7 +41,7 @@ export async function takeAway(
   })
 }
 
-/** The groups `code` and the command `semaphore release`. */
+/** Adds the group `tranca code`, with its command `release`. */
 export function addCode(kit: Kit, program: Command): void {
   addTakeAway(kit, group(kit, program, 'code', 'help.code'), 'code')
 }
@@ -75,7 +78,6 @@ export function addTakeAway(kit: Kit, parent: Command, kind: 'code' | 'semaphore
   )
 }
 
-/** `session end`. */
 export function addSessionEnd(kit: Kit, session: Command): void {
   leaf(
     kit,

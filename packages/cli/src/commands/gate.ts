@@ -5,10 +5,10 @@ import type { Command } from 'commander'
 import { type Kit, leaf } from '../command-kit.ts'
 import { usage } from '../errors.ts'
 
-/** Longer than an election, and short enough to free the units of a gate that died. */
+/** The TTL of the gate's session: longer than an election, and short enough to free the units of a gate that died. */
 const TTL_MS = 30_000
 
-/** As in the client libraries, `TRANCA_EMERGENCY` says where today's emergency key would be. */
+/** Returns the gate's options for emergency mode. `file` is the emergency key's path, from `TRANCA_EMERGENCY`. */
 function emergencyOf({ license }: GateConfig, file: string | undefined): EmergencyOptions | undefined {
   if (!file || license === undefined) return undefined
   return { file, vendorPublicKey: readPem(license.vendorPublicKey), installationId: license.installationId }

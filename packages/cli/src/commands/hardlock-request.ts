@@ -14,7 +14,9 @@ import { CliError, failed } from '../errors.ts'
 import { refused } from '../hardlock-refusal.ts'
 import { statusOfMembers } from '../member-statuses.ts'
 
-/** `tranca hardlock tpm request`: the TPM of this machine, for a clone file. */
+/**
+ * Runs `tranca hardlock tpm request`: writes the request with which the vendor makes a clone for this machine's TPM.
+ */
 export async function requestOwnTpm(
   context: Context,
   options: { tpm?: string; ownerPasswordFile?: string; out?: string },
@@ -28,7 +30,10 @@ export async function requestOwnTpm(
   context.out.data({ serial, file }, () => context.out.say('say.tpmRequested', { serial, file }))
 }
 
-/** `tranca hardlock tpm request --all`: the TPMs of all members, and the one term of responsibility for them. */
+/**
+ * Runs `tranca hardlock tpm request --all`: writes one clone request for the TPMs of all members, and the term of
+ * responsibility that the customer signs.
+ */
 export async function requestAllTpms(context: Context, { out: file }: { out?: string }): Promise<void> {
   const { out, io, texts } = context
   if (file === undefined)
@@ -76,7 +81,7 @@ export async function requestAllTpms(context: Context, { out: file }: { out?: st
 
 interface MemberTpm {
   readonly member: string
-  /** Empty: see `trouble`. */
+  /** The TPM's serial. It is empty if the member has no usable TPM, and `trouble` then says why. */
   readonly serial: string
   readonly storageKey: string
   readonly trouble?: string
@@ -94,7 +99,7 @@ function tpmsOf(member: string, status: NodeStatus | undefined): MemberTpm[] {
   }))
 }
 
-/** Virtual machines from one template may have copies of one TPM. Only one of them could lead. */
+/** Refuses TPMs with equal serials, as in virtual machines from one template. Only one such member could lead. */
 function mustDiffer(tpms: ClusterRequest['tpms']): void {
   for (const { serial } of tpms) {
     const names = tpms.filter((each) => each.serial === serial).map(({ member }) => member)

@@ -165,15 +165,15 @@ export function addHardlock(kit: Kit, program: Command): void {
   )
 }
 
-/** The kinds that are looked for here. A soft one only where somebody names its folder. */
+/** Returns the drivers that look for hardlocks on this machine. The soft driver needs the option `--soft`. */
 function driversFor(
   { tpm = MACHINE_TPM, cloneFile, ownerPasswordFile, soft }: Places,
   consent?: HardlockConsent,
 ): readonly Driver[] {
-  // What the license key says of soft ones, the node judges: this program only asks whether they work.
+  // Soft hardlocks are always allowed here, where they are only tested. A member checks what the license key allows.
   const softs =
     soft === undefined ? [] : [softDriver({ folder: soft, permission: () => ({ allowed: true }) })]
-  // A file that is named is what somebody wants to try.
+  // A clone file that the user names takes precedence over the clones in the license key.
   const licensed = cloneFile === undefined ? consent?.devices : undefined
   const licensedClone = (serial: string) => licensed?.find((each) => each.serial === serial)?.tpmClone
   return [...softs, yubikeyDriver(), tpmDriver({ path: tpm, cloneFile, ownerPasswordFile, licensedClone })]
@@ -209,7 +209,7 @@ async function list(context: Context, options: Places): Promise<void> {
   if (devices.length === 0 && troubles.length > 0) throw new Exit(exitCodes.refused)
 }
 
-/** The device that is meant: the one of that serial, or the only one there is. */
+/** Returns the hardlock with the given serial or, without a serial, the only one that is present. */
 async function choose(
   options: Places,
   consent?: HardlockConsent,
@@ -219,7 +219,7 @@ async function choose(
   const hasClone =
     options.cloneFile !== undefined || consent?.devices.some(({ tpmClone }) => tpmClone) === true
   for (const driver of driversFor(options, consent)) {
-    // A machine has a TPM anyway: it counts once there is a clone for it.
+    // Most machines have a TPM, so it counts as a hardlock only if there is a clone for it.
     if (driver.name === 'tpm' && !hasClone) continue
     const devices = await driver.enumerate().catch((error: unknown) => {
       if (!(error instanceof HardlockError)) throw error
@@ -283,7 +283,7 @@ async function probe(context: Context, options: Places & { license?: string }): 
   if (!fits) throw new Exit(exitCodes.refused)
 }
 
-/** Writes the device into the member's configuration, once it has answered. The cluster enrolls it when it proves itself. */
+/** Tests a hardlock, and writes it into the member's configuration. The cluster accepts it after its first proof. */
 async function enroll(context: Context, options: Places & { config?: string }): Promise<void> {
   const { config } = options
   if (config === undefined) throw complaint('noMemberConfig')
@@ -310,7 +310,7 @@ async function enroll(context: Context, options: Places & { config?: string }): 
   })
 }
 
-/** A TPM that is named without a clone file takes its clone from the license key. */
+/** Returns a hardlock's entry for node.yml. A TPM without a clone file takes its clone from the license key. */
 async function entryFor(
   options: Places,
   config: string,

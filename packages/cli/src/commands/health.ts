@@ -19,7 +19,7 @@ interface NodeAnswer {
   readonly ok: boolean
   readonly leader: boolean
   readonly reasons: readonly string[]
-  /** Warnings: the node works, but somebody must do something. */
+  /** The problems that need action, although the member works. */
   readonly warnings: readonly string[]
   readonly problems: readonly Problem[]
   readonly commitLatencyMs?: number | undefined
@@ -106,7 +106,10 @@ export function addHealth(kit: Kit, program: Command): void {
   )
 }
 
-/** A member's own words about held counters stay as released, for programs. People get the advice of `doctor`. */
+/**
+ * Returns a member's problem as a text for people. For held counters, that is the advice of `doctor`.
+ * The member's own text stays unchanged in the JSON, where programs may rely on it.
+ */
 function problemText({ texts }: Context, problem: Problem): string {
   if (problem.code !== 'countersHeld') return texts.problem(problem)
   const values = { count: Number(problem.values.held) }
@@ -114,7 +117,7 @@ function problemText({ texts }: Context, problem: Problem): string {
 }
 
 function verdictFor(context: Context): Promise<Assessment> {
-  // Another member that is silent must not make the check of this one late.
+  // The other members get a short timeout, so that a silent one does not delay this member's health check.
   const deadlineMs = Math.ceil(context.timeoutMs / 5)
   return context.withAdmin(async (admin) => {
     const reports = await admin.statusOfAll({ deadlineMs })

@@ -13,10 +13,10 @@ import { wholeNumber } from '../numbers.ts'
 import { warnOfMore } from '../pages.ts'
 
 const DEFAULT_LIMIT = 30
-/** As many as the cluster keeps for a target that is down. */
+/** The largest `--limit`. It is the number of history lines that the cluster keeps for a log server that is down. */
 const LIMIT_MAX = 50_000
 const LOOK_MS = 100
-/** The leader gives a target 15 s. */
+/** How long to wait for the first delivery to a log server. The leader's own timeout for it is 15 seconds. */
 const VERDICT_MS = 20_000
 
 interface Options {
@@ -113,7 +113,7 @@ async function showLatest(context: Context, options: Options): Promise<void> {
   const allIncidents = onlyFaults ? incidentsOf(history, { fromMs, toMs }) : undefined
   const incidents = allIncidents?.slice(0, limit)
   out.data({ lines: lines.slice(0, limit), timeline, incidents, delivery }, () => {
-    // A pipe gets one line for each fault, because scripts read those lines.
+    // Faults are grouped into incidents only at a terminal. Scripts expect one line for each fault.
     const grouped = out.isForPerson ? allIncidents : undefined
     if (grouped) printIncidents(context, grouped.slice(0, limit))
     else printTimeline(context, timeline)
@@ -124,7 +124,10 @@ async function showLatest(context: Context, options: Options): Promise<void> {
   if (out.form === 'json') warnOfMore(out, limit, lines.length)
 }
 
-/** The oldest first, as a target would get them. A reader that has missed lines gets the rest, and exit code 1. */
+/**
+ * Prints the history as a log server would get it, the oldest line first.
+ * If lines after `--after` are gone, it prints the rest and exits with 1.
+ */
 async function printLines(context: Context, format: Format, options: Options): Promise<void> {
   const { out } = context
   const [seq, incarnation] = options.after?.split(/:(?=[^:]*$)/).reverse() ?? []
@@ -136,10 +139,10 @@ async function printLines(context: Context, format: Format, options: Options): P
       collect(admin, { op: 'history.list', timeline: true }, 'lines'),
     ]),
   )
-  // Older lines have gaps between them, so a reader that follows the numbers does not get them.
+  // With `--after`, leave out the lines before `wholeFrom`, because the cluster has kept only some of those.
   const all = rows.filter(({ id }) => after === undefined || id >= (last.wholeFrom ?? 0)).reverse()
   const [oldest, latest] = [last.wholeFrom ?? all[0]?.id ?? 1, all.at(-1)?.id ?? 0]
-  // A restore gives the numbers of the lines that it has lost to other lines.
+  // After a restore, the ids of lost history lines are used again. The incarnation tells such lines apart.
   const isOther = (line: (typeof all)[number]) =>
     incarnation !== undefined && line.incarnation !== incarnation
   const isLost =
@@ -184,7 +187,7 @@ async function setTarget(context: Context, given: string, format: Format, option
   throw new Exit(exitCodes.refused)
 }
 
-/** Waits until the target has taken its first lines, or has failed to. */
+/** Waits until the log server has taken its first history lines, or the delivery has failed. */
 async function firstVerdict(admin: Admin) {
   const untilMs = performance.now() + VERDICT_MS
   let sentBefore: number | undefined
@@ -201,7 +204,7 @@ async function firstVerdict(admin: Admin) {
 
 function caOf({ texts }: Context, file: string | undefined): string {
   if (file === undefined) return ''
-  // Only the certificates leave this machine, also if the file has a key.
+  // Send only the file's certificates to the cluster, never a private key that the file may also have.
   const certificates = readPem(file).match(/-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g)
   if (certificates === null) throw usage(texts.get('say.historyNoCertificate', { file }))
   return `${certificates.join('\n')}\n`

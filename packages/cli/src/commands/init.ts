@@ -74,14 +74,14 @@ export function addInit(kit: Kit, program: Command): void {
     },
     (context, options: Options) => run(context, options, init),
   )
-  // The services of a declared set-up run the command with this option.
+  // `--task` is hidden, because only the background services of `init --config` use it.
   init.addOption(
     init
       .createOption('--task <name>', kit.texts.get('option.initTask'))
       .choices(['join', 'setup'])
       .hideHelp(),
   )
-  // `--members n1=10.0.0.1 --members n2=10.0.0.2` means both of them, and `--add` twice is refused.
+  // Join the values of a repeated option. Two `--members` then both count, and two `--add` are refused later.
   const joined = (value: string, before?: string) => (before === undefined ? value : `${before},${value}`)
   for (const name of [...listOptions, 'add'])
     init.options.find((option) => option.name() === name)!.argParser(joined)

@@ -31,6 +31,6 @@ export function addInvite(kit: Kit, member: Command): void {
       context.out.data(invitations, () => showInvitations(context, invitations))
     },
   )
-  // The command starts itself with this option, and with the host to listen at as its argument.
+  // `--serve` is hidden. With it, the command starts a copy of itself that waits for the joining machines.
   command.addOption(command.createOption('--serve', kit.texts.get('option.inviteServe')).hideHelp())
 }

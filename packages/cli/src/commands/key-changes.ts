@@ -4,24 +4,24 @@ import { withExtraUnits } from '@tranca/license-key/internal'
 import type { Context } from '../context.ts'
 import { sayExtraUnits } from './key-schedule.ts'
 
-/** Longer values are cut: a list of hosts is useless in one line. */
+/** The most characters of a changed value that are shown. Longer values, such as lists of hosts, are cut. */
 const VALUE_MAX = 60
-/** Products in one line; of the others it says how many there are. */
+/** The most products that one line names. The others are only counted. */
 const LISTED_MAX = 20
 
-/** Each key has new verifiers in these, so they are compared by their serials. */
+/** The fields of a license key that list hardlocks. They differ in every key, so only their serials are compared. */
 const OF_HARDLOCKS = ['hardlock', 'clones']
 
-/** A key that may be installed. */
+/** A new license key, with what is needed to show what it would change. */
 export interface KeyNews {
-  /** The cluster's answer about it. */
+  /** The cluster's answer to a dry run of the key's installation. */
   readonly preview: ResultOf<'key.install'>
-  /** The installed key. */
+  /** The license key that is installed now, if any. */
   readonly before: KeyBody | undefined
   readonly body: KeyBody
 }
 
-/** Shows what the key would change: products, products below their use, each field, and the validity. */
+/** Prints what a new license key would change: products, units in use above the new limits, fields and validity. */
 export function sayChanges(context: Context, news: KeyNews): void {
   const { out, texts } = context
   const { added, removed, changed, reducedBelowUse, validity, quantities = [] } = news.preview
@@ -63,7 +63,7 @@ export function sayChanges(context: Context, news: KeyNews): void {
   out.line(texts.get('say.keyThen', { state: out.word(validity) }))
 }
 
-/** One line for each device that is added, struck or dropped. */
+/** Prints one line for each hardlock that the new license key adds, strikes or drops. */
 function sayHardlocks({ out, texts }: Context, { before, body }: KeyNews): void {
   if (body.kind !== 'license') return
   const old = before?.kind === 'license' ? before.hardlock : undefined
@@ -83,7 +83,10 @@ function sayHardlocks({ out, texts }: Context, { before, body }: KeyNews): void 
   if (softUntil !== old?.softUntil) out.line(`  softUntil: ${shown(old?.softUntil)} -> ${shown(softUntil)}`)
 }
 
-/** The cluster compares the units of one day. The keys may differ all the same, as in their extra units. */
+/**
+ * Returns true if the products of the two keys differ.
+ * The cluster's preview compares the units of only one day, so it misses differences such as later extra units.
+ */
 function hasOtherProducts({ before, body }: KeyNews): boolean {
   return (
     before?.kind === 'license' && body.kind === 'license' && diffKeys(before, body, []).changed.length > 0
@@ -95,7 +98,7 @@ function namesOf({ before, body }: KeyNews): ReadonlyMap<number, string> {
   return new Map(products.map(({ id, name }) => [id, name]))
 }
 
-/** `4000 quantity: 10 -> 5`; an emergency key has nothing to compare. */
+/** Returns a line such as `4000 quantity: 10 -> 5` for each changed field. An emergency key has no such fields. */
 function fieldLines({ before, body }: KeyNews): string[] {
   if (before?.kind !== 'license' || body.kind !== 'license') return []
   const { changed, features, general } = diffKeys(withoutExtraUnits(before), withoutExtraUnits(body), [])
@@ -110,7 +113,7 @@ function fieldLines({ before, body }: KeyNews): string[] {
   ]
 }
 
-/** Extra units have lines of their own. */
+/** Removes the extra units from a license key before it is compared, because they are printed separately. */
 function withoutExtraUnits(key: LicenseKey): LicenseKey {
   return { ...key, products: key.products.map((product) => withExtraUnits(product, [])) }
 }
@@ -119,7 +122,7 @@ function lineOf(what: string, { from, to }: Pick<FieldChange, 'from' | 'to'>): s
   return `${what}: ${shown(from)} -> ${shown(to)}`
 }
 
-/** Canonical JSON without the quotes of a text. */
+/** Formats a field's JSON value for one line: without the quotes of a string, and cut if it is long. */
 function shown(value: string | undefined): string {
   if (value === undefined) return '-'
   const text = value.replace(/^"(.*)"$/, '$1')

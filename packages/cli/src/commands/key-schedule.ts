@@ -5,7 +5,7 @@ import type { Context } from '../context.ts'
 
 export type ScheduleShown = Pick<ResultOf<'license.validity'>, 'validUntil' | 'upcoming'>
 
-/** The keys that will take over, the changes of their units, and the gaps between them. */
+/** Prints the license keys that begin later, the changes of their units, and any days that no key covers. */
 export function sayUpcoming({ out, texts }: Context, { validUntil, upcoming = [] }: ScheduleShown): void {
   for (const [at, { serial, validFrom: from, validUntil: until, quantities = [] }] of upcoming.entries()) {
     const uncovered = addDays(upcoming[at - 1]?.validUntil ?? validUntil, 1)
@@ -25,7 +25,7 @@ export function sayExtraUnits({ out, texts }: Context, body: KeyBody): void {
   }
 }
 
-/** The waiting keys whose days a newer key takes. */
+/** Prints the installed keys that have not begun yet, and whose days the new key takes over. */
 export function sayReplaced({ out, texts }: Context, body: KeyBody, shown: ResultOf<'key.show'>): void {
   if (body.kind !== 'license') return
   const seen = new Set([shown.serial])

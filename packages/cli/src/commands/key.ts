@@ -166,7 +166,10 @@ async function verify(context: Context, options: { vendorKey?: string }, file: s
   )
 }
 
-/** The answer to a request that was carried to the portal has the key in it. The leader checks all of it. */
+/**
+ * Returns the license key inside the portal's answer to an offline request, or undefined for any other file.
+ * The leader checks the signatures.
+ */
 function bodyOfAnswer(file: string): KeyFile | undefined {
   try {
     const { body } = JSON.parse(file) as { body?: { kind?: unknown; key?: KeyFile } }
@@ -237,7 +240,7 @@ async function history(context: Context): Promise<void> {
   })
 }
 
-/** Never replaces an existing file: the tokens of the old key would be lost. */
+/** Creates the key pair that signs borrow tokens. It never replaces a file, which would invalidate existing tokens. */
 async function borrowKeypair(context: Context, options: { out?: string }): Promise<void> {
   const { out } = context
   const directory = options.out ?? '.'
@@ -248,7 +251,7 @@ async function borrowKeypair(context: Context, options: { out?: string }): Promi
     mkdirSync(directory, { recursive: true })
     const there = [publicKeyFile, privateKeyFile].find((file) => existsSync(file))
     if (there !== undefined) throw new Error(`${there} exists`)
-    // Both or none, also on a full disk.
+    // `writePair` leaves both files or neither, even on a full disk.
     writePair({ key: privateKeyFile, cert: publicKeyFile }, { key: privateKeyPem, cert: publicKeyPem })
   } catch (error) {
     throw failed(`--out: ${directory}`, error)

@@ -136,7 +136,7 @@ async function unassign(
   const before = await look()
   const request = { op: 'license.unassign', product, user } as const
   const result = await inInstallation(context, installation, request)
-  // A mistyped name must not look like success.
+  // The user had no unit. Report that, so that a mistyped name does not look like success.
   if (before === undefined) throw new CliError('unknownNamed', `${user} has no unit`, { product, user })
   const { freeInMs, grants = 0 } = (await look()) ?? {}
   const { products } = await context.ask({ op: 'license.list', installation })
@@ -196,7 +196,7 @@ async function metric(
   )
 }
 
-/** One command in a session of an installation type: metrics and named users belong to one. */
+/** Sends one request in a session of the given installation type, because metrics and named users belong to a type. */
 async function inInstallation<
   R extends { readonly op: 'license.metric' | 'license.assign' | 'license.unassign' },
 >(context: Context, installationText: string | undefined, request: R & RequestOf<R['op']>) {
@@ -228,7 +228,10 @@ async function release(context: Context, options: ReleaseOptions, grantText: str
   })
 }
 
-/** Says whose unit a grant has and how many grants share it, asks, and returns what was shown. */
+/**
+ * Asks before a forced release, and shows whose unit it is and how many grants share it.
+ * Returns what was shown, so that the cluster can refuse if it has changed.
+ */
 async function confirmRelease(context: Context, grant: number) {
   const { grants } = await context.ask({ op: 'license.grants', after: grant - 1, limit: 1 })
   const own = grants.find((one) => one.grant === grant)

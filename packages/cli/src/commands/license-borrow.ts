@@ -139,7 +139,7 @@ async function borrow(
   if (until <= io.now()) throw complaint('untilPast', { until: end })
   const installation = installationOf(options.installation)
   const work = async (session: Session): Promise<void> => {
-    // Nobody can call a token back: there must be a place for it before it is made.
+    // Create the file before borrowing the unit, because a borrow token cannot be taken back once it is issued.
     if (file !== undefined) writeToken(file, '')
     const request = () => session.owner(context.owner).borrow(product, { user, group, until, deadlineMs })
     const borrowing = request().catch((error: unknown) => {
@@ -163,7 +163,10 @@ async function borrow(
   await context.withSession(work, installation && { installation })
 }
 
-/** The cluster has refused a loan. If its latest possible end is on the named day, that is the end. Otherwise this throws. */
+/**
+ * Handles the refusal of a borrowing that would end too late.
+ * Returns the latest allowed end if that is on the day that `--until` names, and throws otherwise.
+ */
 function latestEnd(error: unknown, text: string, nowMs: number): number {
   if (!(error instanceof RefusedError) || error.detail.field !== 'untilWallMs') throw error
   const expectation = error.detail.expectation as SentenceData | undefined
@@ -175,7 +178,7 @@ function latestEnd(error: unknown, text: string, nowMs: number): number {
   throw complaint('untilTooFar', { ...values, days: wireLimits.borrowDaysMax })
 }
 
-/** Issues a lost token again, unchanged. */
+/** Prints a lost borrow token again, unchanged. */
 async function tokenAgain(context: Context, options: { out?: string }, borrow: string): Promise<void> {
   const { out } = context
   const { token } = await context.ask({ op: 'license.borrowToken', borrow })
@@ -185,7 +188,7 @@ async function tokenAgain(context: Context, options: { out?: string }, borrow: s
   })
 }
 
-/** An existing file may be another user's token. */
+/** Writes a borrow token to a new file. An existing file is refused, because it may be another user's token. */
 function writeToken(file: string, token: string): void {
   try {
     writeNewFile(file, token, MODE_SECRET, { flush: false })
@@ -196,7 +199,7 @@ function writeToken(file: string, token: string): void {
 
 async function giveBack(context: Context, _options: object, id: string): Promise<void> {
   const { out, timeoutMs: deadlineMs } = context
-  // A ticket is enough. Without it only an administrator gives back what somebody else has.
+  // An id with a dash has the borrower's proof in it. Without that proof, only an administrator may return the unit.
   const op = id.includes('-') ? 'license.returnBorrowed' : 'license.recall'
   const result = await context.withSession((session) => session.request({ op, borrow: id }, { deadlineMs }))
   const { countsUntilMs } = result

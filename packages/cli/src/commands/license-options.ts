@@ -25,7 +25,7 @@ export function whoOf(options: WhoOptions): Required<WhoOptions> {
   return { user, group, company, host }
 }
 
-/** As the tables in Portuguese show them, with or without accents. */
+/** The Portuguese names of the installation types, without accents. Tables show them, so users may type them. */
 const spoken: Readonly<Record<string, Installation>> = {
   producao: 'production',
   homologacao: 'homologation',
@@ -51,7 +51,7 @@ export function unitsOf(text: string | undefined): number | undefined {
   return wholeNumber('--units', text, 1, wireLimits.unitsMax)
 }
 
-/** A feature by name, a product by number, or a module of the ERP. */
+/** Parses what a user asks for: a feature's name, a product's number, or an ERP module such as `module:5`. */
 export function wantedOf(text: string): {
   readonly feature: string
   readonly product: number
@@ -62,7 +62,7 @@ export function wantedOf(text: string): {
   return /^\d{1,9}$/.test(text) ? { feature: '', product: Number(text) } : { feature: text, product: 0 }
 }
 
-/** What lists of those who hold units can be narrowed to. */
+/** The options that filter a list of license holders. */
 export interface HolderOptions {
   readonly product?: string
   readonly user?: string

@@ -5,7 +5,7 @@ import { paragraphFor } from '../numbering/wrapped.ts'
 
 type Preview = ResultOf<'license.preview'> | NoPreview
 
-/** Asks whom a change would shut out. A leader that cannot say so does not stop the change. */
+/** Asks which users a change would leave without a license. If the leader cannot tell, the result is the reason. */
 export function askPreview(
   context: Context,
   change: Omit<RequestOf<'license.preview'>, 'op'>,
@@ -19,7 +19,7 @@ export function askPreview(
   )
 }
 
-/** Warnings go to stderr, where scripts get them too. Only the table of a dry run has them as its output. */
+/** Prints the preview of a license change. Its warnings go to stderr, except in the table output of a dry run. */
 export function sayPreview({ io, out, texts }: Context, preview: Preview, isDryRun = false): void {
   const isTable = out.form === 'table'
   for (const { tone, text } of previewLines(preview, texts)) {
@@ -29,7 +29,7 @@ export function sayPreview({ io, out, texts }: Context, preview: Preview, isDryR
   }
 }
 
-/** The field `preview` of a command's JSON. */
+/** Returns the field `preview` for a command's JSON output, or no field if there is no preview. */
 export function previewField(preview: Preview): { readonly preview?: ResultOf<'license.preview'> } {
   return typeof preview === 'string' ? {} : { preview }
 }

@@ -16,7 +16,7 @@ type Rule = Rules[number]
 type InForce = ResultOf<'license.rulesGet'>
 
 const VERSION_MAX = 999_999_999
-/** More changes than these are counted. */
+/** The most changed rules that are listed. The others are only counted. */
 const CHANGES_SHOWN = 20
 
 interface RulesOptions {
@@ -111,7 +111,7 @@ async function list(context: Context): Promise<void> {
   })
 }
 
-/** An earlier version, as long as it is kept. */
+/** Returns an earlier version of the license rules. Throws if the cluster no longer keeps it. */
 async function versionOf(context: Context, version: number): Promise<InForce> {
   const { versions } = await context.ask({ op: 'license.rulesVersions', version })
   const { rules, usageDays } = versions[0] ?? {}
@@ -121,7 +121,7 @@ async function versionOf(context: Context, version: number): Promise<InForce> {
   return { version, rules, usageDays }
 }
 
-/** Puts rules in force: shows what changes and what ends, and asks first. */
+/** Replaces the license rules. It first shows the changes and the grants that would end, and asks. */
 async function replace(context: Context, options: RulesOptions, wanted: RulesFile): Promise<void> {
   const { out, texts } = context
   const { rules, usageDays } = wanted

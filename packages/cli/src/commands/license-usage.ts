@@ -138,7 +138,7 @@ async function usage(context: Context, options: UsageOptions): Promise<void> {
   const by = byOf(options.by, 'product')
   const wanted = exportOf(options.export)
   const query = queryOf(context, options, by)
-  // An incomplete export would be mistaken for a complete one.
+  // An export has no default row limit, because a cut export would be mistaken for a complete one.
   const isWhole = wanted !== undefined && options.limit === undefined
   const limit = isWhole ? Number.MAX_SAFE_INTEGER : rowLimit(options.limit)
   const used = await readUsage(context, query, limit)
@@ -197,7 +197,7 @@ function usageTable({ out }: Context, by: By, rows: readonly Row[]): void {
   )
 }
 
-/** The titles are for programs: the same in every language. */
+/** Returns the license usage as CSV. Programs read the column titles, so they are not translated. */
 function usageCsv(by: By, rows: readonly Row[]): string {
   return formatCsv(
     [by, 'name', 'unitMs', 'checkouts', 'peak', 'peakConnections', 'denied', 'denials'],
@@ -218,7 +218,7 @@ function hours(unitMs: number): string {
   return (unitMs / HOUR_MS).toFixed(1)
 }
 
-/** `exhausted 3, overMax 1`: the most frequent first. */
+/** Formats the counts of refusals by cause, the most frequent first, such as `exhausted 3, overMax 1`. */
 function causesText(denials: Readonly<Record<string, number>>): string {
   return Object.entries(denials)
     .toSorted(([, a], [, b]) => b - a)
@@ -267,7 +267,7 @@ function sumOf(pools: readonly Pool[], field: 'total' | 'used' | 'peak' | 'peakC
   return pools.reduce((sum, pool) => sum + pool[field], 0)
 }
 
-/** @param spanMs the time for which there is data */
+/** Returns one line of the license report for each product. `spanMs` is the time for which there is usage data. */
 function reportLines(all: readonly Pool[], usage: Usage, spanMs: number): ReportLine[] {
   const pools = poolsOf(all, usage)
   const used = new Map(usage.rows.map((row) => [Number(row.key), row]))
@@ -303,7 +303,7 @@ async function report(context: Context, options: QueryOptions & ExportOptions): 
   const spanMs = toMs - Math.max(fromMs, dataFromMs ?? 0)
   const products = reportLines(list.products, used, spanMs)
   const homologation = apart === undefined ? [] : reportLines(list.products, apart, spanMs)
-  // The cluster's own peaks are over all types of installation.
+  // The cluster's peaks include all installation types. So they are capped by those of the pools in this report.
   const pools = poolsOf(list.products, used)
   const withUnits = pools.filter(({ nature }) => isCounted(nature))
   const isMixed = sumOf(pools, 'peakConnections') < sumOf(list.products, 'peakConnections')

@@ -184,7 +184,7 @@ async function grants(context: Context, options: HolderOptions): Promise<void> {
   warnOfMore(out, limit, total)
 }
 
-/** Applications say more or less about who works: a column that would be empty is left out. */
+/** Returns the titles and cells of a table, without the columns that are empty in every row. */
 function filledColumns<R>(
   rows: readonly R[],
   columns: { readonly [name in ColumnName]?: (row: R) => Cell },
@@ -236,7 +236,7 @@ async function explain(context: Context, options: ExplainOptions, wanted: string
           each.product,
           each.name,
           each.used,
-          // The refusal has the last amounts of a product that the key has dropped.
+          // For a product that the key has dropped, show zeros. The cluster's answer still has its former amounts.
           ...(each.outcome === 'notInContract' ? [0, 0] : [each.total, each.overdraft]),
           each.reserved,
           each.queued,

@@ -5,8 +5,8 @@ import { type Kit, type LeafSpec, leaf } from '../command-kit.ts'
 import type { Context } from '../context.ts'
 
 /**
- * A command whose argument names locks. It accepts `--company` and `--branch`, and `work` gets only the full names, as the
- * libraries form them.
+ * Adds a command whose arguments are lock names.
+ * It accepts `--company` and `--branch`, and passes the full names to `work`, in the form that the libraries use.
  */
 export function lockLeaf<Options extends object>(
   kit: Kit,

@@ -36,8 +36,8 @@ const HELD: ReadonlySet<string> = new Set(['held', 'lockDelay', 'timeout'])
 /** Time between the forced end of the command and the earliest moment at which the cluster may free the lock. */
 const SPARE_MS = 500
 /**
- * All signals that may end a process and can be caught, and those of a terminal. None of them leaves the command
- * behind.
+ * The signals that `lock run` passes on to its command.
+ * They include all catchable ones that would end or stop `lock run`, and so leave the command running without the lock.
  */
 const FORWARDED: readonly NodeJS.Signals[] = (
   [
@@ -105,7 +105,7 @@ interface Times {
   readonly marginMs: number
   readonly graceMs: number
   readonly lockDelayMs: number
-  /** -1: without an end. */
+  /** How long to wait for the lock. -1 means no limit. */
   readonly waitMs: number
   readonly atLeastMs: number | undefined
   readonly isScheduled: boolean
@@ -116,7 +116,7 @@ function timesOf(options: RunOptions): Times {
   const graceMs = parseDuration(options.grace ?? '2s')
   const lockDelayMs = parseDuration(options.lockDelay ?? '0s')
   const atLeastMs = options.atLeast === undefined ? undefined : parseDuration(options.atLeast)
-  // A scheduled job that waited would run a second time.
+  // A scheduled job does not wait by default: it would get the lock after another server's run, and run a second time.
   const isScheduled = atLeastMs !== undefined || options.skipIfHeld === true
   if (isScheduled && options.shared) {
     throw complaint('sharedJob', { flag: atLeastMs === undefined ? '--skip-if-held' : '--at-least' })
@@ -165,7 +165,7 @@ async function lockRun(
     await refuseUnnamedNamespace(context, signal)
     const attempt = (waitMs: number) => acquire(context, options, names, { ...times, waitMs, signal })
     const onOutage = () => out.warn('say.lockWaitsOn', { names: names.join(' ') })
-    // During the outage, another server may have run a scheduled job.
+    // A scheduled job does not try again after an outage, because another server may have run it meanwhile.
     held = await (times.isScheduled
       ? attempt(times.waitMs)
       : throughOutages(attempt, { waitMs: times.waitMs, signal, onOutage }))
@@ -184,12 +184,12 @@ async function lockRun(
   try {
     const outcome = await runChild(context, held, times.graceMs, command)
     if (outcome === undefined) {
-      // An administrator wants the lock to be free. If this fails, the keeper ends with its time.
+      // After a forced release, also end the session that keeps the lock for `--at-least`. If this fails, it expires.
       if (lock.lossReason === 'forced') await keeper?.close().catch(() => undefined)
       return exitCodes.lockLost
     }
     const { code, hasStarted } = outcome
-    // Another server may be able to run the job.
+    // If the command did not start, give up the time of `--at-least`, so that another server can run the job.
     if (!hasStarted) await keeper?.close().catch(() => undefined)
     else if (keeper?.isBehindOthers && lock.isHeld)
       return await delay(Math.max(0, keptUntilMs - performance.now()), code)
@@ -225,7 +225,7 @@ async function acquire(
   }
 }
 
-/** Whether the lock was held up to the end of the command. */
+/** Releases the lock. Returns true if it was held until the command ended. */
 async function release({ out }: Context, lock: Lock, ttlMs: number): Promise<boolean> {
   const wasGuaranteed = lock.isHeld
   try {
@@ -233,7 +233,7 @@ async function release({ out }: Context, lock: Lock, ttlMs: number): Promise<boo
     return true
   } catch (error) {
     const said = { names: lock.names.join(' '), reason: (error as Error).message }
-    // If the cluster only does not answer now, the lock ends with the session, and the exit code of the command counts.
+    // A release that only got no answer is harmless: the lock was held to the end, and expires with the session.
     const wasHeld = wasGuaranteed && !(error instanceof RefusedError && error.code === 'notHolder')
     if (wasHeld) out.warn('say.lockReleaseFailed', { ...said, ttl: formatDuration(ttlMs) })
     else out.warn('say.lockLostAtEnd', said)
@@ -241,7 +241,7 @@ async function release({ out }: Context, lock: Lock, ttlMs: number): Promise<boo
   }
 }
 
-/** The exit code of the command; undefined if the lock was lost. */
+/** Runs the user's command under the lock. Returns its exit code, or undefined if the lock was lost. */
 async function runChild(
   { io, out, texts }: Context,
   { session, lock }: Held,
@@ -261,8 +261,8 @@ async function runChild(
   const lost = once(loss, 'abort')
   loss.addEventListener('abort', sayLost)
   let group: ProcessGroup | undefined
-  // Before the command starts. A signal in between would end only this process, and the command would run without the
-  // lock.
+  // Catch signals before the command starts.
+  // Otherwise one could end this process, and leave the command without the lock.
   const stopForwarding = io.onSignal(FORWARDED, (signal) => group?.signal(signal))
   try {
     let child: ChildProcess
@@ -294,13 +294,13 @@ async function runChild(
     group = new ProcessGroup(child.pid)
     const ended = endOf(child)
     await Promise.race([ended, lost])
-    // What the command leaves behind may still be writing its output.
+    // Give the command's remaining processes the grace time to end, because they may still be writing its output.
     const late = (await group.endsWithin(graceMs, loss)) || loss.aborted ? [] : group.remaining()
     if (late.length > 0) {
       out.warn('say.lockRunStopsRest', { grace: formatDuration(graceMs), processes: listOf(late) })
     }
     watchdog.leaveOnlyForce()
-    // Remaining processes of the command would continue without the lock. Only a command that ends well may leave a daemon.
+    // End the remaining processes, which would go on without the lock. Daemons are ended only if the lock was lost.
     await group.end(graceMs, loss.aborted ? mark : undefined)
     const left = group.remaining(mark)
     if (left.length > 0) out.warn('say.lockRunLeft', { names, processes: listOf(left) })
@@ -316,7 +316,7 @@ function listOf(processes: readonly Remaining[]): string {
   return processes.map(({ pid, command }) => `${pid} (${printable(command)})`).join(', ')
 }
 
-/** The exit code, in the form that shells use. */
+/** Waits for a child process, and returns its exit code as a shell would: 128 plus the number after a signal. */
 function endOf(child: ChildProcess): Promise<number> {
   return new Promise((resolve) => {
     child.once('exit', (code, signal) => {

@@ -265,7 +265,7 @@ async function downgrade(context: Context, options: TokenOption, names: readonly
   try {
     await opened.request({ op: 'lock.downgrade', owner: left.owner, names: held, token }, timeoutMs)
   } finally {
-    // The lock is still held, whatever the answer is.
+    // Keep the session alive even if the downgrade has failed, because it still holds the lock.
     again = await opened.leaveAgain(context, left)
   }
   const said = { names: held, token, session: left.session, untilMs: again.untilMs }
@@ -284,7 +284,7 @@ async function reopen(context: Context, left: HeldLock): Promise<DetachableSessi
   }
 }
 
-/** The session that an earlier `lock acquire` has kept, found by the names of its locks. */
+/** Finds the saved session in which an earlier `lock acquire` holds exactly these locks. */
 function findHeld(
   { sessionFile, namespace }: Context,
   options: TokenOption,

@@ -26,7 +26,7 @@ import { obstacleOf, showSuccessors } from './successors.ts'
 type Member = ResultOf<'member.list'>['members'][number]
 
 const LEADER_POLL_MS = 50
-/** With fewer voters, none may fail. */
+/** The fewest voting members with which a cluster survives the failure of one. */
 const SAFE_MIN = 3
 
 interface PromoteOptions {
@@ -148,7 +148,7 @@ export function addLeadership(kit: Kit, program: Command): void {
   )
 }
 
-/** The cluster keeps the plan: this machine may be off by then. */
+/** Plans or cancels a change of the leader. The cluster stores the plan, so this machine may be off at that time. */
 async function plan(context: Context, { at, cancel = false }: PromoteOptions, node: string): Promise<void> {
   if (cancel && at !== undefined) throw complaint('onlyOne', { flags: '--at, --cancel' })
   const atMs = at === undefined ? 0 : parseComing('--at', at, context.io.now())
@@ -178,7 +178,7 @@ async function showPlans(context: Context): Promise<void> {
   })
 }
 
-/** Before anybody is asked: a member whose address cannot be read would be a member that nobody reaches. */
+/** Refuses a malformed address before the cluster is changed, because nobody could reach a member that has it. */
 function mustBeAddress(flag: string, text: string): void {
   const read = readAddress(text, {})
   if (typeof read === 'string')
@@ -371,7 +371,7 @@ async function declare(context: Context, options: SetOptions, node: string): Pro
   await showMembers(context)
 }
 
-/** Says why, if the cluster would not continue without the member. */
+/** Returns true if the cluster would keep working without the member. Otherwise it prints the reasons. */
 async function mayStop(
   { out, texts }: Context,
   admin: Admin,
@@ -388,7 +388,7 @@ async function mayStop(
   return true
 }
 
-/** By name, else by number. */
+/** Finds a member by its name, or else by its id. */
 async function findMember(admin: Admin, node: string): Promise<Member> {
   const { members } = await admin.request({ op: 'member.list' })
   const found = members.find((each) => each.name === node) ?? members.find((each) => String(each.id) === node)
@@ -397,8 +397,8 @@ async function findMember(admin: Admin, node: string): Promise<Member> {
 }
 
 /**
- * Leadership may move away from the node that was to answer: whether the request was done shows in the
- * cluster, and the caller looks there.
+ * Awaits a request, and ignores an unknown outcome.
+ * The answer may be lost when the leader changes, so the caller checks the result in the cluster.
  */
 async function settled(request: Promise<unknown>): Promise<void> {
   try {
@@ -408,12 +408,15 @@ async function settled(request: Promise<unknown>): Promise<void> {
   }
 }
 
-/** The member did not take over in time: the leader is the one before, and the member may only have been busy. */
+/** Returns true if a handover has timed out. The old leader still leads, and the new one may only have been busy. */
 function hasStayed(error: unknown): error is RefusedError {
   return error instanceof RefusedError && error.code === 'transferFailed'
 }
 
-/** Each request is a line in the history, so it is not repeated if the leader has found nobody to ask. */
+/**
+ * Drains a member, and retries a failed handover.
+ * It does not retry if the leader has found no successor, because each request adds a line to the history.
+ */
 export async function drain(
   context: Context,
   admin: Admin,
@@ -440,7 +443,7 @@ async function warnOfFaults(context: Context, admin: Admin): Promise<void> {
   for (const text of faultLines(context, faultsOf(facts))) context.out.warn('say.finding', { text })
 }
 
-/** Waits until the cluster has a leader that is right, and answers its number. */
+/** Waits until the cluster has a leader that `isRight` accepts, and returns its id. */
 async function awaitLeader(
   context: Context,
   admin: Admin,
@@ -465,7 +468,7 @@ function byTerm(one: { readonly term: number }, other: { readonly term: number }
   return other.term - one.term
 }
 
-/** The leader refuses a member without a proof; why it has none, that member knows. */
+/** Throws the error of a failed promotion. If the member lacks a hardlock proof, it first asks the member why. */
 export async function explainHardlock(
   context: Context,
   admin: Admin,

@@ -52,7 +52,7 @@ export function addNode(kit: Kit, program: Command): void {
       context,
       options: { config: string; user?: string; waitForRoom?: boolean; untilStdinEnds?: boolean },
     ) => {
-      // Only this command loads the node's code.
+      // The member's code is imported only here, so that other commands start faster.
       const { loadConfig, openAddressMachine, openNode } = await import('@tranca/node')
       const { waitForRoom } = await import('@tranca/node/internal')
       const stopper = new Stopper(context.io.onSignal)
@@ -67,7 +67,7 @@ export function addNode(kit: Kit, program: Command): void {
       try {
         const config = loadConfig(options.config)
         const { user } = options
-        // The only one that may touch addresses is started while this process may start it.
+        // Start the helper that sets the virtual address now, before this process gives up root's rights.
         const machine = config.virtualAddress && openAddressMachine(config.virtualAddress, user)
         if (user !== undefined) becomeUser(user)
         // Keep the files private also in a data directory whose mode this user may not change.
@@ -100,10 +100,10 @@ export function addNode(kit: Kit, program: Command): void {
           gateway.onRefused = ({ arrival, reason }) => running.refusedClients.refused(arrival, reason)
         const reload = () => running.reload(() => loadConfig(options.config))
         const heedReload = context.io.onSignal(['SIGHUP'], reload)
-        // The service of Windows, where no signal says it, writes a line.
+        // Windows has no SIGHUP, so its service asks for a reload by writing a line to standard input.
         if (options.untilStdinEnds) process.stdin.on('data', reload)
         const failure = await Promise.race([stopper.asked, running.whenStopped, surroundings.crashed])
-        // Hands leadership over first; a second signal does not wait for that.
+        // Stop handling SIGHUP, and shut down. A leader hands over first, unless a second signal arrives.
         heedReload()
         await Promise.race([Promise.all([running.close(), gateway?.close()]), stopper.insisted])
         if (failure !== undefined) throw failure
@@ -116,10 +116,11 @@ export function addNode(kit: Kit, program: Command): void {
           await waitForRoom(config, patience.signal).finally(heedReload)
           if (stopper.count > 0) return
           context.out.warn('say.roomAgain')
-          // The service manager starts a new process: this one may have given up its right to take the address.
+          // Exit, so that the service manager starts a new process.
+          // This one may have lost the right to set the virtual address.
           throw new Exit(exitCodes.refused)
         }
-        // It was still waiting for its addresses: a stop is what was asked for.
+        // A failure to listen is no error if the member was told to stop while it waited for its addresses.
         if (stopper.count === 0 || failureCode(error) !== 'LISTEN_FAILED') throw error
       } finally {
         stopper.done()
@@ -171,7 +172,7 @@ export function addNode(kit: Kit, program: Command): void {
       const { loadConfig, repairNode } = await import('@tranca/node')
       const { revokedIn } = await import('@tranca/node/internal')
       const config = loadConfig(options.config ?? installedConfigFile(context.io.env))
-      // The bare command fits every machine, also the wrong one. Scripts name their file, and must not be asked.
+      // Ask for confirmation, because the user may be on the wrong machine. Scripts pass `--config`, and are not asked.
       const isConfirmed = options.yes || options.config !== undefined
       const name = config.members.find(({ id }) => id === config.id)?.name ?? String(config.id)
       await confirm(context, context.texts.get('say.askRepair', { name, data: config.data }), isConfirmed)

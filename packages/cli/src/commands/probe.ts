@@ -90,7 +90,7 @@ async function probe(context: Context, { feature, user }: Options, url: string |
 function gatewayAt({ texts }: Context, text: string): { address: string; isSecure: boolean } {
   const url = URL.canParse(text) ? new URL(text) : undefined
   const isSecure = url?.protocol === 'https:'
-  // The text is not quoted: it may have a password.
+  // The error does not quote the URL, because it may contain a password.
   if (url === undefined || url.href !== `${url.origin}/` || !(isSecure || url.protocol === 'http:'))
     throw usage(texts.get('probe.notUrl'))
   return { address: `${url.hostname}:${url.port || (isSecure ? 443 : 80)}`, isSecure }

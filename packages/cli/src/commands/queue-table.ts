@@ -4,7 +4,7 @@ import { formatDuration, formatMoment } from '../durations.ts'
 
 type Queue = ResultOf<'lock.get'>['queue']
 
-/** Who waits, in order. Nothing if nobody does. */
+/** Prints the requests that wait for a lock or semaphore, in order. An empty queue prints nothing. */
 export function queueTable(context: Context, queue: Queue): void {
   if (queue.length === 0) return
   const { out, texts } = context

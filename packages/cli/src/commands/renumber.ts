@@ -18,8 +18,8 @@ import { isOwn } from '../machine/network.ts'
 import type { Replacement } from '../machine/renumber/rewrite.ts'
 import { isHost, type NewHost, newHostBy, parseRule, parseRules } from '../machine/renumber/rules.ts'
 
-// Members follow their configurations: whoever starts with another address is met there, and the cluster records it. So
-// these commands change the files of one machine, and need no leader.
+// The default configuration of `member move` and `cluster renumber`. These commands change only one machine's files,
+// and need no leader: the cluster records a member's new address when that member starts with it.
 
 const CONFIG = INSTALLED.node
 
@@ -139,13 +139,13 @@ export function addCluster(kit: Kit, program: Command): void {
 interface Change {
   readonly file: string
   readonly newHost: NewHost
-  /** False: it is only shown. */
+  /** False for a dry run, which only shows the changes. */
   readonly isWritten: boolean
   readonly force?: boolean | undefined
   readonly ignoreAuthority?: boolean | undefined
 }
 
-/** The member's configuration, and how commands on this machine find the cluster. */
+/** Replaces addresses in this member's node.yml, and in the connection.json beside it. */
 async function change(
   context: Context,
   { file, newHost, isWritten, force, ignoreAuthority }: Change,
@@ -161,7 +161,7 @@ async function change(
   if (files.every(({ replacements }) => replacements.length === 0)) {
     throw new CliError('addressesStay', `${file}: nothing to change`, { file })
   }
-  // Whatever the rules made of it: two members at one address, a virtual address that a machine has.
+  // Validate the new text, because the rules may have given two members, or a member and the virtual address, one host.
   const after = parseConfig(files[0]!.text, file)
   const own = after.members.find(({ id }) => id === after.id)
   const isMoved = own !== undefined && own.peer !== before.members.find(({ id }) => id === own.id)?.peer
@@ -201,7 +201,10 @@ function show({ out }: Context, rows: readonly (Replacement & { readonly file: s
   }
 }
 
-/** Members do not compare addresses, so a cluster that has moved already can run until it has a new authority. */
+/**
+ * Refuses new hosts that the certificate authority does not permit. `isIgnored` makes that a warning: members do not
+ * check each other's hosts, so a cluster that has already moved can run until it has a new authority.
+ */
 async function checkPermitted(
   { out }: Context,
   { tls }: Config,
@@ -212,7 +215,7 @@ async function checkPermitted(
   const own = certificatesIn(readPem(tls.ca)).filter((each) => clusterOfAuthority(each) !== undefined)
   if (own.length === 0) return
   const { hostsOutside, mustPermit } = await authorityRoom()
-  // During a change, the new authority comes last, and permits all that the old one does.
+  // During a change of authority, the new one comes last in the file, and permits all hosts that the old one does.
   const newest = String(own.at(-1))
   const outside = hostsOutside(newest, hosts).join(',')
   if (outside === '') return
@@ -223,7 +226,7 @@ async function checkPermitted(
   if (!isIgnored) mustPermit(newest, hosts)
 }
 
-/** Clients compare the certificate with the address. */
+/** Returns the member's certificate files if the certificate does not name `host`, so that clients would refuse it. */
 function certificateWithout({ tls }: Config, host: string): { cert: string; key: string } | undefined {
   const files = tls?.client ?? tls
   if (files === undefined || !existsSync(files.cert)) return undefined
@@ -232,7 +235,7 @@ function certificateWithout({ tls }: Config, host: string): { cert: string; key:
   return isNamed === undefined ? files : undefined
 }
 
-/** Hosts for which the certificate is, such as the virtual address: without those names that each certificate has. */
+/** Returns the hosts that a certificate names, without the cluster's name and the loopback names, which all have. */
 function namesIn(file: string, cluster: string): string[] {
   const names = hostsIn(new X509Certificate(readPem(file)))
   return names.filter(
@@ -240,7 +243,7 @@ function namesIn(file: string, cluster: string): string[] {
   )
 }
 
-/** Only these commands load the node's code. */
+/** Imports the configuration readers on demand, so that other commands start faster. */
 async function readers() {
   const { loadConfig, parseConfig } = await import('@tranca/node')
   const { parseAddress } = await import('@tranca/client/internal')

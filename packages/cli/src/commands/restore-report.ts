@@ -2,7 +2,7 @@ import type { Source } from '@tranca/node'
 import type { Context } from '../context.ts'
 import { formatDuration, formatMoment } from '../durations.ts'
 
-/** What a source holds, for programs: all but the state itself. */
+/** Returns the summary of a backup or data directory for the JSON output, without its bulky rows. */
 export function sourceData(source: Source): object {
   const { rows: _rows, points: _points, ...summary } = source
   return summary
@@ -37,7 +37,7 @@ export function tellSources({ out, io }: Context, sources: readonly Source[]): v
   )
 }
 
-/** To be compared with the ERP. */
+/** Prints the last number of each counter in a backup, which the administrator compares with the ERP's documents. */
 export function tellNumbers({ out }: Context, { numbers }: Source): void {
   if (numbers.length === 0) return
   out.line('')

@@ -34,7 +34,7 @@ export interface RestoreOptions extends RecoveryOptions {
 export async function restore(context: Context, options: RestoreOptions): Promise<void> {
   const work = () => planAndRestore(context, options)
   if (!options.start || options.from === undefined) return work()
-  // readSource reports a mistyped path here, before the member is stopped.
+  // Let `readSource` throw for a mistyped path now, before the member is stopped.
   const missing = options.from.find((path) => !existsSync(path))
   if (missing !== undefined) await (await import('@tranca/node')).readSource(resolve(missing))
   return withStrandedMemberStopped(context, dirname(resolve(options.config ?? CONFIG)), work)
@@ -73,7 +73,7 @@ async function planAndRestore(context: Context, options: RestoreOptions): Promis
     out.say('say.restoreLoses')
     if (recovered !== undefined) out.say('say.restoreSettings')
     await foretellLicenses(context, plan.chosen, config)
-    // A recovery file makes a new machine, so the old one of this member may run too.
+    // With a recovery file, this is a new machine. So the old machine of the same member may still be running too.
     const others = plan.chosen.members.filter(({ id }) => recovered !== undefined || id !== config.id)
     if (others.length > 0)
       out.warn('say.restoreOthersMayServe', { names: others.map(({ name }) => name).join(', ') })
@@ -102,11 +102,14 @@ async function planAndRestore(context: Context, options: RestoreOptions): Promis
   )
 }
 
-/** A cluster whose members do not keep the authority gives no tokens: its members come back with `node repair`. */
+/**
+ * Starts the restored member, and returns join tokens for the others. If the members do not keep the certificate
+ * authority, there are no tokens, and the others come back with `node repair`.
+ */
 async function start(context: Context, folder: string, others: readonly string[]): Promise<Invited[]> {
   await startMember(context, folder)
   if (others.length === 0) return []
-  // Waiting machines ask for their own tokens, which would cancel these.
+  // After `init --config`, the other machines fetch their own join tokens, so none are printed here.
   if (new SetupStore(folder).has('identity')) {
     context.out.say('setup.othersJoin', { others: others.join(', ') })
     return []

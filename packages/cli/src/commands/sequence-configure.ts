@@ -23,7 +23,7 @@ interface ConfigureOptions extends DefinitionOptions {
   readonly dismissWarnings?: boolean
 }
 
-/** `sequence configure`: changes the settings that are named, and no others. */
+/** Adds `sequence configure`, which changes only the settings that are given. */
 export function addConfigure(kit: Kit, sequence: Command): void {
   leaf(
     kit,
@@ -37,7 +37,7 @@ export function addConfigure(kit: Kit, sequence: Command): void {
         ['--declare-gaps <yes|no>', 'option.mustFile'],
         ['--chained <yes|no>', 'option.chained'],
         ['--dismiss-warnings', 'option.dismissWarnings'],
-        // No defaults: what is not named stays.
+        // The help shows no defaults here, because a setting that is not given stays as it is.
         ...definitionOptions
           .filter(([flag]) => !flag.startsWith('--seed'))
           .map(([flag, text]) => [flag, text] as const),
@@ -73,13 +73,13 @@ async function configure(context: Context, options: ConfigureOptions, name: stri
   const hasForm = [kind, digits, width, start, reset].some((given) => given !== undefined)
   const defines = hasForm || prefix !== undefined || utcOffset !== undefined
   if (!hasSettings && !defines) throw complaint('noSetting')
-  // A wrong option is reported also without a cluster.
+  // Check the options before connecting, so that a wrong one is reported even if the cluster is down.
   specOf(options, 'gapless')
   warnOfPlaceholder(context, options)
   if (hasForm || (defines && hasSettings)) await refuseUnnamedNamespace(context)
   await context.withSession(async (session) => {
     const before = defines ? (await findSequence(session, namespace, name))?.spec : undefined
-    // A prefix or a time zone alone creates nothing: the name may have a typing error.
+    // A prefix or an offset alone does not create an unknown sequence, because its name may be mistyped.
     const isUnknown = before === undefined && !hasForm && !hasSettings
     if (defines && !isUnknown) {
       const spec = { ...specOf(options, 'gapless', before), ...zone }

@@ -18,7 +18,7 @@ const PARTS = ['server', 'catalog', 'schema'] as const
 const INSERT = 'INSERT INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms)'
 const rowsNamed = (name: string) => `FROM tranca_numbers WHERE counter = '#${name}'`
 
-/** `sequence copy`: makes a copy of a production database a copy for tests, with a namespace of its own. */
+/** Adds `sequence copy`, which moves a copy of a production database to a separate namespace for tests. */
 export function addCopy(kit: Kit, sequence: Command): void {
   leaf(
     kit,
@@ -41,7 +41,7 @@ export function addCopy(kit: Kit, sequence: Command): void {
 
 async function copy(context: Context, { from, namespace }: Options, words: readonly string[]): Promise<void> {
   const { out, texts, timeoutMs: deadlineMs } = context
-  // The default namespace is that of production, so it never becomes a copy without being named.
+  // `--namespace` is required, because its default is the production namespace.
   if (from === undefined || namespace === undefined || words.length === 0)
     throw usage(texts.get('copy.incomplete'))
   const tool = new QueryTool(context, words)
@@ -52,11 +52,11 @@ async function copy(context: Context, { from, namespace }: Options, words: reado
   if (!isElsewhere && !isMarked)
     throw usage(texts.get('copy.isOriginal', { sql: `${INSERT} VALUES ('#copy', '#', 0, 0, 0)` }))
 
-  // Without a new copy of the database its id stays, so that running programs go on.
+  // A test database keeps its id unless it was copied anew, so that the programs that use it keep working.
   const ownId = `SELECT MAX(reservation) ${rowsNamed('database')} AND reservation IN (SELECT reservation ${rowsNamed('copy')})`
   const known = isElsewhere ? undefined : tool.selectNumber(ownId)
   const database = known ?? randomInt(1, 2 ** 40)
-  // The cluster is first: it refuses a wrong namespace before the database changes.
+  // Ask the cluster first, so that a wrong namespace is refused before the database is changed.
   const result = await context.withSession((session) =>
     session.request({ op: 'sequence.copy', from, database }, { deadlineMs }),
   )
@@ -70,7 +70,10 @@ async function copy(context: Context, { from, namespace }: Options, words: reado
   )
 }
 
-/** In how many of server, catalog and schema the table is in another place than it has recorded. */
+/**
+ * Compares the server, catalog and schema of the table `tranca_numbers` with those that are recorded in it, and returns
+ * how many differ. A difference shows that the database is a copy.
+ */
 function countOtherPlaces(tool: QueryTool, { name, place }: Dialect): number {
   // MariaDB and MySQL refuse to compare texts of different collations.
   const plain = (text: string) =>
@@ -83,7 +86,7 @@ function countOtherPlaces(tool: QueryTool, { name, place }: Dialect): number {
   return count
 }
 
-/** Gives the table a new id and records its place, in one transaction. */
+/** Returns the SQL that gives a copied database a new id and records its new location, in one transaction. */
 function statementsFor({ begin, insertId, insertPlace }: Dialect, database: number): string[] {
   const rows = ['database', 'copy', ...PARTS].map((name) => `'#${name}'`).join(', ')
   return [

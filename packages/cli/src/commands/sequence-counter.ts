@@ -64,7 +64,7 @@ export async function counterMeant(
   })
 }
 
-/** Such as `'nf' (company 01, branch 0101)`. */
+/** Returns a counter's name for messages, such as `'nf' (company 01, branch 0101)`. */
 export function counterText({ texts }: Context, name: string, scope: Scope): string {
   const parts = ([...PLACE, 'period'] as const)
     .filter((part) => scope[part] !== '')
@@ -84,7 +84,7 @@ async function countersOf(reader: Reader, namespace: string, name: string): Prom
   return scopes
 }
 
-/** Returns the options that the command lacks to begin a counter beside these. */
+/** Returns the options that the user must add to create a new counter beside the existing `counters`. */
 function flagsToCreate(options: ScopeOptions, counters: readonly Scope[], isNew: boolean): string[] {
   const omitted = PLACE.filter(
     (part) => options[part] === undefined && counters.every((one) => one[part] !== ''),

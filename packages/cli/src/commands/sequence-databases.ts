@@ -33,7 +33,7 @@ type Options = ScopeOptions & {
 }
 type Args = [name: string | undefined, first: string | undefined, last: string | undefined]
 
-/** `sequence databases`: the databases that record numbers, and the numbers that their tables lack. */
+/** Adds `sequence databases`, which lists the databases that record numbers, and the numbers that their tables lack. */
 export function addDatabases(kit: Kit, sequence: Command): void {
   leaf(
     kit,
@@ -127,7 +127,10 @@ async function accept(context: Context, options: Options, ...[name, first, last]
     })
 }
 
-/** The counter is named as `doctor` prints it, such as `nf/01/0101`, or by its sequence and the options. */
+/**
+ * Dismisses the warning about one number of a database.
+ * The user names the counter as `doctor` prints it, such as `nf/01/0101`, or by its sequence and the options.
+ */
 async function dismiss(
   context: Context,
   { company, branch, period }: ScopeOptions,
@@ -144,7 +147,7 @@ async function dismiss(
   out.data({ database, ...number, count }, () => out.say('databases.dismissed', number))
 }
 
-/** The parts of the ranges that lie between two numbers of one counter. Their counts are those of the whole ranges. */
+/** Cuts the ranges of missing numbers to one counter's numbers from `first` to `last`. `count` is not adjusted. */
 async function within(
   context: Context,
   options: ScopeOptions,

@@ -16,7 +16,7 @@ type DeclareOptions = ScopeOptions & {
   readonly yes?: boolean
 }
 
-/** `sequence declare`: makes a gap record of free numbers, or of numbers whose documents are lost. */
+/** Adds `sequence declare`, which records free numbers, or numbers whose documents are lost, as a gap. */
 export function addDeclare(kit: Kit, sequence: Command): void {
   leaf(
     kit,
@@ -86,7 +86,7 @@ async function declareKnown(
 ): Promise<void> {
   const { out, owner, namespace, texts, timeoutMs: deadlineMs } = context
   const databases = await context.withAdmin(async (admin) => {
-    // An unknown name is an error, and not a sequence without losses.
+    // Throw for an unknown sequence, which would otherwise seem to have no lost numbers.
     await admin.request({ op: 'sequence.get', namespace, name, scope: scopeOf({}) })
     return readDatabases(admin, namespace)
   })
@@ -95,7 +95,7 @@ async function declareKnown(
     const missing = [...one.missing, ...(one.other?.numbers ?? [])]
     if (missingOf([{ ...one, missing }], name, options).length > 0) refuseTwoTables(context, one)
   }
-  // A table that was emptied says nothing about the documents, so its numbers are left out.
+  // Skip databases whose table of numbers was emptied, because their missing rows do not prove that documents are lost.
   const lost = missingOf(
     databases.filter(({ isEmptied }) => !isEmptied),
     name,

@@ -12,7 +12,7 @@ import { counterMeant, counterText } from './sequence-counter.ts'
 import { type ScopeOptions, scopeOf, scopeOptions } from './sequence-options.ts'
 import { valueMeant } from './sequence-value.ts'
 
-/** `sequence list --in-doubt`. */
+/** Prints the numbers in doubt, for `sequence list --in-doubt`. */
 export async function listInDoubt(context: Context, prefix: string, limit: number): Promise<void> {
   const total = await printList(context, {
     limit,
@@ -114,7 +114,7 @@ export type ByIdOptions = ScopeOptions & {
   readonly hash?: string
 }
 
-/** Settles a number that another session has reserved, or one in doubt. */
+/** Confirms or rolls back a number by its reservation id. The number may be in doubt, or belong to another session. */
 export async function settleById(
   context: Context,
   verb: 'confirm' | 'rollback',

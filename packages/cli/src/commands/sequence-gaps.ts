@@ -30,7 +30,7 @@ import { counterMeant } from './sequence-counter.ts'
 import { warnOfOmittedScope } from './sequence-gaps-checks.ts'
 import { type ScopeOptions, scopeOf, scopeOptions } from './sequence-options.ts'
 
-/** Records that one request of `sequence.file` may have. */
+/** The most gap records in one `sequence.file` request. */
 const FILED_MAX = 1_000
 
 type Stranded = NonNullable<ResultOf<'sequence.gaps'>['stranded']>[number]
@@ -41,10 +41,12 @@ const strandedReasons: Readonly<Record<Stranded['cause'], GapReasonCode>> = {
   idle: 'takenByNoDocument',
 }
 
-/** A gap record, or free numbers that no document will get. Those have the kind `free`, and no id. */
+/** A row of `sequence gaps`: a gap record, or free numbers that no document will get (kind `free`, without an id). */
 type Listed = Omit<GapSeen, 'id' | 'kind'> & { readonly id?: number; readonly kind: GapSeen['kind'] | 'free' }
 
-/** `sequence gaps` and `sequence file`: numbers that will never be issued, and what the tax authority knows of them. */
+/**
+ * Adds `sequence gaps`, which lists and exports gaps, and `sequence file`, which records the tax authority's answer.
+ */
 export function addGaps(kit: Kit, sequence: Command): void {
   leaf(
     kit,
@@ -142,7 +144,7 @@ async function gaps(context: Context, options: GapsOptions, name: string): Promi
     ] as const
     warnGiven(context, options, unused, 'unusedWithout', '--export inutnfe')
   }
-  // An incomplete export would be mistaken for a complete one.
+  // An export has no default row limit, because a cut export would be mistaken for a complete one.
   const limit =
     wanted !== undefined && options.limit === undefined ? Number.MAX_SAFE_INTEGER : rowLimit(options.limit)
   const given = options.company !== undefined || options.branch !== undefined || options.period !== undefined
@@ -213,7 +215,7 @@ function asGap(name: string, { cause, ...run }: Stranded): Listed {
   }
 }
 
-/** The titles are for programs: the same in every language. */
+/** Returns the gaps as CSV. Programs read the column titles, so they are not translated. */
 function csvOf(rows: readonly Listed[], language: string): string {
   const titles = [
     'name',
@@ -298,7 +300,10 @@ interface Holes {
   readonly free: readonly Listed[]
 }
 
-/** Writes the declarations that are still to be sent, and remembers that they were exported. Free numbers get a record first. */
+/**
+ * Writes the XML declarations of the gaps that the tax authority has not got yet, and marks those gaps as exported.
+ * Free numbers first get a gap record.
+ */
 async function exportDeclarations(
   context: Context,
   options: GapsOptions,
@@ -324,7 +329,7 @@ async function exportDeclarations(
   const due = holes.records.filter(isOpen).filter(mayExport)
   const free = holes.free.filter(mayExport)
   if (free.length > 0) {
-    // What cannot be exported is refused before anything changes.
+    // Build the declarations once as a trial, so that an impossible export is refused before any gap is recorded.
     const planned = [...due, ...free.map((run) => ({ ...run, id: 0, kind: 'declared' as const }))]
     const count = declarationsOf(planned, issuer, { max, reason: options.reason }).length
     if (count > 1 && options.out === undefined && out.form !== 'json')

@@ -26,24 +26,24 @@ import { paragraphFor } from '../numbering/wrapped.ts'
 import { warnOfMore } from '../pages.ts'
 import type { TextKey, TextValues } from '../texts/index.ts'
 
-// The counters that a restore holds, in all namespaces unless `--namespace` names one.
+// A held counter that `sequence set --tables` has released.
 
 interface Released extends CounterName {
   readonly last: string
-  /** Lost numbers that no table has. */
+  /** How many of the numbers that the cluster had lost are in no database's table. */
   readonly unused: number
-  /** A client knew `last`, and no table did. */
+  /** True if `last` comes from a client's report, and is higher than the last number in the tables. */
   readonly isFromClient?: true
 }
 
 interface Outcome {
   readonly released: readonly Released[]
   readonly remaining: readonly Remaining[]
-  /** Namespaces in which new counters may begin now. */
+  /** The namespaces in which new counters may begin again. */
   readonly accepted: readonly string[]
 }
 
-/** `sequence list --held`, for people. */
+/** Prints the table of `sequence list --held`. It covers all namespaces, unless `--namespace` names one. */
 export async function listHeld(
   context: Context,
   options: { readonly namespace: string | undefined; readonly prefix: string; readonly limit: number },
@@ -57,7 +57,7 @@ export async function listHeld(
   if (held.length > 0) out.say('held.advice')
 }
 
-/** `sequence set --tables`. */
+/** Runs `sequence set --tables`: releases held counters at the last numbers in the databases' exported tables. */
 export async function releaseHeld(
   context: Context,
   options: {
@@ -79,7 +79,7 @@ export async function releaseHeld(
   const { found, remaining: unmatched } = await context.withAdmin((admin) =>
     countersIn(admin, tables, namespaces),
   )
-  // With one namespace, a key without a namespace is most likely of another one.
+  // With `--namespace`, ignore the rows that match no namespace. They most likely belong to another one.
   let remaining = unmatched.filter((one) => one.namespace !== '' || options.namespace === undefined)
   const all = new Map<string, SettlementFacts>()
   for (const namespace of new Set(found.map((one) => one.namespace))) {
@@ -125,7 +125,7 @@ export async function releaseHeld(
   if (remaining.length > 0) throw new Exit(exitCodes.refused)
 }
 
-/** One question for all namespaces. */
+/** Asks once, for all namespaces, whether the exported tables have the latest numbers. */
 async function askLatest(context: Context, all: readonly SettlementFacts[], yes: boolean): Promise<Answers> {
   const about = all.flatMap((facts) =>
     planTables(facts, { latest: 'yes' })
@@ -174,7 +174,9 @@ function show(context: Context, { released, remaining, accepted }: Outcome): voi
   out.line(texts.get('held.total', { released: released.length, remaining: remaining.length }))
 }
 
-/** Company, branch and period are shown only if a counter has one. */
+/**
+ * Prints a table of counters. The columns for company, branch and period appear only if a counter has a value there.
+ */
 function showCounters<Counter extends CounterName>(
   { out }: Context,
   counters: readonly Counter[],

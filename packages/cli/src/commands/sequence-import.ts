@@ -26,7 +26,7 @@ interface ImportOptions {
 
 const NAMED_MAX = 5
 
-/** `sequence import`: the numbers of another system, compared first. */
+/** Adds `sequence import`, which takes over the counters of another system after showing what would change. */
 export function addImport(kit: Kit, sequence: Command): void {
   leaf(
     kit,
@@ -62,10 +62,10 @@ async function importNumbers(context: Context, options: ImportOptions, file: str
   const offset = offsetOf(context, options.utcOffset)
   const table = readNumberingFile(context, { file, label: file })
   await refuseUnnamedNamespace(context)
-  // No session yet: printing a large table, or waiting for a pager, would keep it from being renewed.
+  // Compare without a session, which could expire while a large table is printed or a pager waits.
   const compared = await context.withAdmin((admin) => compare(context, admin, table, width))
   const plan = compared.map((one) => (one.spec ? { ...one, spec: { ...one.spec, ...offset } } : one))
-  // The cluster would refuse this line only after it has applied those before it.
+  // Refuse a periodic sequence without a UTC offset now. The cluster would do so only after applying the earlier lines.
   const unstated = plan.find(({ spec }) => spec?.lacksOffset && spec.reset !== 'never')
   if (unstated !== undefined)
     throw usage(context.texts.get('import.noOffset', { line: unstated.line, name: printable(unstated.name) }))
@@ -91,8 +91,8 @@ async function importNumbers(context: Context, options: ImportOptions, file: str
 const isChange = ({ difference }: Planned) => difference === 'new' || difference === 'forward'
 
 /**
- * The numbers that a counter has skipped are those of the other system: they are in use, and nobody declares them as unused.
- * An import that was interrupted has left such gaps open. The same command finds them by its reason.
+ * Marks the gaps that an import has made as used, so that nobody declares the other system's numbers as unused.
+ * It also finds the gaps of an interrupted import, by their reason.
  */
 async function noteUsed(
   context: Context,

@@ -4,7 +4,7 @@ import { counterMeant, counterText } from './sequence-counter.ts'
 import { type ScopeOptions, scopeOf, scopeOptions } from './sequence-options.ts'
 import { needReason } from './sequence-set.ts'
 
-/** `sequence undo`: when a client has moved a counter too far. */
+/** Adds `sequence undo`, which moves a counter back after a client has moved it too far. */
 export function addJumps(kit: Kit, sequence: Command): void {
   leaf(
     kit,

@@ -62,7 +62,7 @@ export function omittedOf(options: ScopeOptions): ('company' | 'branch')[] {
   return (['company', 'branch'] as const).filter((part) => options[part] === undefined)
 }
 
-/** The part of the request that defines the sequence, or its counter, if it does not exist yet. */
+/** Returns the request fields that define a sequence and seed its counter, in case they do not exist yet. */
 export function definitionOf(
   context: Context,
   options: DefinitionOptions,
@@ -75,7 +75,7 @@ export function definitionOf(
   return asked ? { spec: { ...specOf(options, fallbackKind), ...offset }, ...seedIfAbsent } : seedIfAbsent
 }
 
-/** @param before the definition in force: what the options do not name stays as it is there */
+/** Builds a sequence's definition from the options. What they omit comes from `before`, the current definition. */
 export function specOf(
   { kind, digits, width, numberPrefix, start, reset }: DefinitionOptions,
   fallbackKind: 'gapless' | 'fast',
@@ -93,13 +93,13 @@ export function specOf(
   }
 }
 
-/** The part of a definition that `--utc-offset` gives. Without the option, an existing sequence keeps its offset. */
+/** Parses `--utc-offset` into fields of a sequence's definition. Without it, an existing sequence keeps its offset. */
 export function offsetOf(
   { texts }: Context,
   text: string | undefined,
 ): { readonly utcOffsetMinutes?: number; readonly lacksOffset: boolean } {
   if (text === undefined) return { lacksOffset: true }
-  // Members with different versions of the time zone database would begin a period at different moments.
+  // Names of time zones are refused. Members with different zone databases would begin a period at different moments.
   if (/^[A-Za-z]/.test(text)) throw usage(texts.get('sequence.noZone', { text: printable(text) }))
   const [, sign, hours, minutes = '0'] = /^([+-]?)(\d\d?)(?::([0-5]\d))?$/.exec(text) ?? []
   const total = Number(hours) * 60 + Number(minutes)
@@ -117,10 +117,10 @@ function oneOf<const T extends string>(flag: string, text: string, allowed: read
   throw complaint('notAmong', { flag, text, allowed: choices })
 }
 
-/** Braces, and the placeholders of strftime, Odoo and ERPNext. */
+/** Matches what looks like a placeholder in a prefix: braces, and the forms of strftime, Odoo and ERPNext. */
 const LIKE_PLACEHOLDER = /\{+[^{}]*\}*|\}|%\(\w+\)s|%[A-Za-z]|\.(?:YY|YYYY|MM|DD)\./
 
-/** A placeholder that is nearly right would be printed on every document. */
+/** Warns of an unknown placeholder in the prefix, which would be printed literally on every document. */
 export function warnOfPlaceholder({ out }: Context, { numberPrefix = '' }: DefinitionOptions): void {
   const long = hasShortYear(numberPrefix) ? numberPrefix.replaceAll('{yy}', '{year}') : numberPrefix
   const rest = long.replace(/(?<!\{)\{(?:year|month|day|company|branch)\}/g, '')
@@ -132,7 +132,7 @@ export function warnOfPlaceholder({ out }: Context, { numberPrefix = '' }: Defin
     })
 }
 
-/** People take `--start` for the place at which the present period goes on. */
+/** Warns that `--start` applies to every period. People mistake it for the next number of the current period. */
 export function warnOfStart(
   { out }: Context,
   { start = '', reset = 'never' }: DefinitionOptions | SequenceSpec,
@@ -141,7 +141,7 @@ export function warnOfStart(
     out.warn('sequence.startRepeats', { start: printable(start) })
 }
 
-/** For a command that creates its sequence, if there is none, from these options alone. */
+/** Warns of likely mistakes in the options with which a command would create a new sequence. */
 export function warnOfDefinition(context: Context, options: DefinitionOptions): void {
   const { numberPrefix = '', reset = 'never' } = options
   warnOfPlaceholder(context, options)

@@ -29,12 +29,12 @@ type AuthorizeOptions = ScopeOptions &
     readonly site?: string
   }
 
-/** The days of a range that is always valid. It needs no offset from UTC. */
+/** The validity of an authorized range that never expires. Such a range needs no offset from UTC. */
 const ALWAYS = { validFrom: '0000-01-01', validUntil: '9999-12-31' } as const
 
 type Range = RequestOf<'sequence.authorize'>['ranges'][number]
 
-/** `sequence authorize` and `sequence ranges`: for countries where an authority hands out the numbers. */
+/** Adds `sequence authorize` and `sequence ranges`, for countries whose tax authority hands out ranges of numbers. */
 export function addRanges(kit: Kit, sequence: Command): void {
   const place = scopeOptions.slice(0, 2)
   leaf(
@@ -130,8 +130,8 @@ export function addRanges(kit: Kit, sequence: Command): void {
 }
 
 /**
- * Adds one range to those that are known. The same numbers once more correct the range: its prefix and its attachment stay
- * unless they are named.
+ * Adds an authorized range to a counter.
+ * Giving the same numbers again corrects that range, which keeps its prefix and attachment unless new ones are given.
  */
 async function authorize(
   context: Context,
@@ -144,13 +144,13 @@ async function authorize(
   const reason = needReason(options.reason)
   const added = options.clear === true ? [] : [rangeFrom(options, from, to)]
   const [{ validUntil } = { validUntil: undefined }] = added
-  // It may still be yesterday where the sequence is.
+  // Allow a range that ended yesterday in UTC, because it may still be that day in the sequence's time zone.
   const yesterday = new Date(context.io.now() - 86_400_000).toISOString().slice(0, 10)
   if (validUntil !== undefined && /^\d{4}-\d\d-\d\d$/.test(validUntil) && validUntil < yesterday) {
     throw complaint('validityOver', { validUntil })
   }
   if (options.clear === true && from !== undefined) throw complaint('notWithClear', { from })
-  // The prefix is that of the range.
+  // Here `--number-prefix` belongs to the authorized range, so it is left out of the sequence's definition.
   const { numberPrefix: _prefix, ...definition } = options
   const { namespace } = context
   const scope = await counterMeant(context, options, name, options.clear === true ? 'known' : 'creates')
@@ -159,7 +159,7 @@ async function authorize(
   )
   if (options.clear === true)
     warnGiven(context, options, ['attachment', 'validFrom', 'validUntil'], 'unusedWith', '--clear')
-  // The first range says how long the numbers are.
+  // A new sequence takes its width from the first number of the range.
   const width = known === undefined && from !== undefined ? { width: String(from.length) } : {}
   const { spec } = definitionOf(context, { ...width, ...definition }, 'gapless')
   const others = (known ?? []).filter((one) => {
@@ -209,7 +209,7 @@ async function stateOffset(context: Context, session: Session, name: string, tex
     throw usage(texts.get('sequence.otherOffset', { name, text }))
 }
 
-/** Names of sites have no case. Undefined: this cluster. */
+/** Returns true if a range belongs to the site `name`, ignoring letter case. Undefined means this cluster. */
 function isAt({ site }: { readonly site?: string | undefined }, name: string | undefined): boolean {
   return site?.toLowerCase() === name?.toLowerCase()
 }
@@ -217,7 +217,7 @@ function isAt({ site }: { readonly site?: string | undefined }, name: string | u
 function rangeFrom(options: AuthorizeOptions, from: string | undefined, to: string | undefined): Range {
   const { attachment = '', numberPrefix: prefix = '', site } = options
   if (from === undefined || to === undefined) throw complaint('missing', { flag: '<from> and <to>' })
-  // How long its numbers are good is the matter of the site.
+  // A range for a site needs no dates here, because the site sets its validity.
   const { validFrom, validUntil } = {
     ...(site && ALWAYS),
     ...options,

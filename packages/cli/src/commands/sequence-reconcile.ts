@@ -26,10 +26,7 @@ import { rowLimit, warnOfMore } from '../pages.ts'
 import type { TextKey, TextValues } from '../texts/index.ts'
 import { settle } from './sequence-settle.ts'
 
-/**
- * The kinds of differences between the ERP's documents and the cluster's numbers that `--settle` cannot repair, such as
- * one number on two documents. A person must resolve them in the ERP or with the tax authority.
- */
+/** The options of `sequence reconcile` that may be given several times. */
 const REPEATABLE = ['--number-prefix', '--answer', '--status', '--ignore-column']
 const NEED_PERSON: ReadonlySet<string> = new Set([
   'twice',
@@ -39,7 +36,7 @@ const NEED_PERSON: ReadonlySet<string> = new Set([
   'contingency',
 ])
 
-/** `sequence reconcile`: compares a sequence with the numbers in the application's own table. */
+/** Adds `sequence reconcile`, which compares a sequence with the numbers on the ERP's documents. */
 export function addReconcile(kit: Kit, sequence: Command): void {
   const command = leaf(
     kit,
@@ -232,7 +229,7 @@ function show(context: Context, result: Reconciliation, limit: number, again: re
         .map((one) => [...placeOf(one), one.from, one.to, one.count, texts.get(`reconcile.is.${one.word}`)]),
     )
   }
-  // Then the text about the missing rows covers every lost number.
+  // If all lost numbers are also missing rows of a database, the advice about those rows is enough.
   const isLossKnown =
     countOf(differences.filter(({ kind }) => kind === 'lost')) ===
     countOf(result.missingRows.filter(({ state }) => state === 'lost'))

@@ -22,7 +22,7 @@ interface Options {
   readonly yes?: boolean
 }
 
-/** The session of a run that was killed keeps the next removal of a tenant waiting this long. */
+/** A removal's session has a short TTL, because that of a killed run blocks the next removal of the namespace. */
 const SESSION = { ttlMs: 30_000 } as const
 
 const sharedOptions = [
@@ -31,7 +31,7 @@ const sharedOptions = [
 ] as const
 const exits = ['ok', 'refused', 'usage', 'unreachable', 'timeout'] as const
 
-/** `sequence remove`: ends sequences, or their old periods. */
+/** Adds `sequence remove`, which removes sequences, some of their counters, or their old periods. */
 export function addRemove(kit: Kit, sequence: Command): void {
   leaf(
     kit,
@@ -70,7 +70,7 @@ function scopeOf({ company, branch }: Options): Pick<Removal, 'scope'> {
   return { scope: { company: company?.trim() ?? '*', branch: branch?.trim() ?? '*' } }
 }
 
-/** `namespace remove`: ends a tenant. */
+/** Adds `namespace remove`, which removes all data of a tenant. */
 export function addNamespace(kit: Kit, program: Command): void {
   leaf(
     kit,
@@ -113,7 +113,7 @@ async function remove(context: Context, { records, yes }: Options, removal: Remo
   }
   const path = records === undefined ? undefined : freeRecordsPath(records, plan.state === 'closed')
   const isAsked = path !== undefined && !yes && context.io.ask !== undefined
-  // A person must see the plan beside its question, also if standard output goes elsewhere.
+  // Before a question, the plan goes to stderr, so that the user sees it even if standard output is redirected.
   if (isAsked) context.io.stderr.write(planText(context, context.io.stderr, removal, plan))
   else if (out.form !== 'json') out.raw(planText(context, context.io.stdout, removal, plan))
   if (path === undefined || (!yes && !isAsked)) {

@@ -5,7 +5,7 @@ import { countOf } from '../numbering/missing.ts'
 import { counterMeant, counterText } from './sequence-counter.ts'
 import { type ScopeOptions, scopeOf, scopeOptions } from './sequence-options.ts'
 
-/** `sequence report`: for an auditor, who can have it confirmed with `tranca audit DIRECTORY --report FILE`. */
+/** Adds `sequence report`. An auditor can verify its report with `tranca audit DIRECTORY --report FILE`. */
 export function addReport(kit: Kit, sequence: Command): void {
   leaf(
     kit,
@@ -29,7 +29,7 @@ export function addReport(kit: Kit, sequence: Command): void {
       const { report, digest } = await context.withSession((session) =>
         session.request({ op: 'sequence.attest', owner, name, scope: scopeOf(options) }, { deadlineMs }),
       )
-      // Exactly these bytes have the digest, in every output format.
+      // Write the report unchanged in every output format, because the cluster has recorded the digest of these bytes.
       if (options.out === undefined) out.raw(report)
       else writeFileSync(options.out, report)
       const { missing } = JSON.parse(report) as { missing?: { count: number }[] }

@@ -26,7 +26,7 @@ type Reserved = DetachedSession & { readonly held: Extract<HeldThing, { kind: 'r
 type ReserveOptions = ScopeOptions &
   DefinitionOptions & { readonly ttl?: string; readonly owner?: string; readonly reuse?: boolean }
 
-/** `sequence reserve`, and the later calls that send the number away, confirm it or roll it back. */
+/** Adds `sequence reserve`, and the commands that end a reservation: `depart`, `confirm` and `rollback`. */
 export function addReservations(kit: Kit, sequence: Command): void {
   leaf(
     kit,
@@ -177,9 +177,8 @@ async function reserve(context: Context, options: ReserveOptions, name: string):
 }
 
 /**
- * Ends a number that a session of this file has. A number in doubt belongs to no session.
- *
- * @returns the id and counter of a number in doubt, which is left to the caller; undefined if all is done
+ * Ends a reservation through its saved session. A number in doubt has no session, so the caller must settle it.
+ * @returns the id and counter of a number in doubt, or undefined if the reservation was ended
  */
 async function endOrDoubt(
   context: Context,
@@ -198,13 +197,13 @@ async function endOrDoubt(
     const scope = lost.scope ?? (await counterMeant(context, options, name, 'issued'))
     const meant = await valueMeant(context, scope, name, value)
     const asked = { op: 'sequence.lookup', namespace, name, scope, value: meant } as const
-    // A refusal says less than the first error.
+    // If the lookup fails, the original error is thrown below, because it says more.
     const found = await context.ask(asked).catch(() => undefined)
     const isOwn = lost.session === undefined || lost.session === found?.session
     if (found?.state === 'inDoubt' && found.id !== undefined && isOwn)
       return { id: found.id, scope, isLost: found.document === HOLDER_LOST }
     if (found === undefined || found.state === 'reserved' || lost.scope !== undefined) throw error
-    // Also if the state is the one that was wanted: somebody else may have got the number in between, and used it.
+    // Fail even if the number has the wanted state, because another user may have reserved and used it meanwhile.
     const state = context.out.word(`number.${found.state}`)
     throw new CliError('numberEnded', `${name} ${meant} is ${found.state}`, {
       name,

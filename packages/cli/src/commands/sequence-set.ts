@@ -72,7 +72,7 @@ export async function setSequences(
     return setOne(context, options, { name, value, reason })
   }
   if (value !== undefined) throw complaint('notWithFile', { given: value })
-  // `--accept --branch 0101` would release all branches.
+  // Refuse the options of a single counter, because `--accept --branch 0101` would release all branches.
   const part = (['company', 'branch', 'period'] as const).find((flag) => options[flag] !== undefined)
   if (part !== undefined) throw complaint('notWithFile', { given: `--${part}` })
   const { file } = options
@@ -98,7 +98,7 @@ export async function setSequences(
   })
 }
 
-/** Releases the counters that are still held: those of one sequence, or without a name all. */
+/** Releases the held counters of the sequence `only`, or of all sequences if that name is empty. */
 async function accept(context: Context, session: Session, only: string, reason: string) {
   const { owner, timeoutMs: deadlineMs } = context
   await whenIdle(session)
@@ -178,7 +178,7 @@ async function confirmJump(
   return { last, isHeld }
 }
 
-/** In the order of the file. It stops at the first refusal and names the line. */
+/** Sets the counters of a file in the order of its lines. It stops at the first refusal, and names that line. */
 async function setAll(
   context: Context,
   session: Session,
@@ -187,7 +187,8 @@ async function setAll(
 ): Promise<number> {
   const plan = await compare(context, session, table, DEFAULT_WIDTH)
   await confirmUnchanged(context, session, plan, yes)
-  // The cluster will refuse a number that goes back, and an unknown sequence. No line after that one is sent with it.
+  // Find the first line that the cluster will refuse: a lower number, or an unknown sequence.
+  // Later lines are sent separately, so that none is applied after the refusal.
   const end = plan.findIndex(({ difference, spec }) => difference === 'behind' || spec !== undefined) + 1
   const lines = plan.map((line) => ({ ...line, spec: undefined }))
   await setCounters(context, session, lines.slice(0, end), reason)
@@ -195,7 +196,10 @@ async function setAll(
   return lines.length
 }
 
-/** An export that nobody has corrected looks like that of counters which have lost nothing. So a script only gets a warning. */
+/**
+ * Warns if the file releases held counters at their present numbers, as an uncorrected export would.
+ * Those numbers may also be right, so only a user at a terminal is asked.
+ */
 async function confirmUnchanged(
   context: Context,
   session: Session,
@@ -213,7 +217,7 @@ async function confirmUnchanged(
   if (context.io.ask !== undefined) await confirm(context, context.texts.get('held.askUnchanged'), yes)
 }
 
-/** As `tranca sequence list --held --export csv` writes it, and as a spreadsheet saves that. */
+/** The columns that `sequence set --file` needs. `sequence list --held --export csv` writes such a file. */
 const COLUMNS = ['name', 'company', 'branch', 'period', 'last'] as const
 
 export function needReason(reason: string | undefined): string {

@@ -39,13 +39,16 @@ import { rowLimit } from '../pages.ts'
 
 const ANSWER = /^(.+)=([^=]+)$/
 const FILE_NAME = /\.(zip|xml|xlsx|csv|txt)$/i
-/** The ERP works on, and may outdate a plan before it is applied. With `--yes`, the next plan needs nobody's consent either. */
+/**
+ * The most plans that one run with `--yes` applies.
+ * The ERP keeps working, so a plan may be outdated when it is applied.
+ */
 const ROUNDS_MAX = 3
 
-/** What is left in a namespace, and what this run has changed there. */
+/** The result for one namespace: what is still to settle, and the steps that this run has applied. */
 type Outcome = SettlementPlan & { readonly done: readonly Step[] }
 
-/** `sequence reconcile --settle`: puts the numbers right after any incident. */
+/** Runs `sequence reconcile --settle`, which corrects the cluster's numbers after an incident. */
 export async function settle(
   context: Context,
   options: ReconcileFlags,
@@ -70,7 +73,7 @@ async function settleAll(context: Context, options: ReconcileFlags, args: readon
   const { all, isPiped, chosen } = await context.withAdmin((admin) =>
     gather(context, admin, options, args, picked),
   )
-  // A command that names its input fails without it, and cannot be taken for one that has no list.
+  // A suggested command names piped input as `-`, so it fails if the user forgets the pipe.
   const words = [...args.map(shellWord), ...(isPiped ? [STDIN] : [])]
   for (const facts of all) {
     const { namespace } = facts
@@ -114,7 +117,7 @@ async function settleAll(context: Context, options: ReconcileFlags, args: readon
   }
   const isAllSettled = outcomes.every(isSettled)
   if (isAllSettled) dialog.say('settle.settled')
-  // A query that has failed leaves an empty pipe.
+  // Say that no document list was compared, because a failed query in a pipe looks like no list at all.
   if (isAllSettled && all[0]?.documents === undefined) dialog.say('settle.noList')
   context.out.data({ isSettled: isAllSettled, namespaces: outcomes }, () => undefined)
   if (outcomes.some(({ refusals }) => refusals.length > 0)) throw new Exit(exitCodes.usage)
@@ -134,7 +137,7 @@ function isSettled({ refusals, steps, open, questions }: SettlementPlan): boolea
   return refusals.length + steps.length + open.length === 0 && questions.every(({ isOptional }) => isOptional)
 }
 
-/** The question of a value of `--answer`. */
+/** Returns the id of the question that a value of `--answer` is for. */
 function idOf(text: string): string {
   return questionIdOf(ANSWER.exec(text)?.[1] ?? text)
 }
@@ -144,7 +147,7 @@ function answersOf(context: Context, { answer = [], rows, range, forget }: Recon
   const pairs = answer.map((text) => {
     const [, id, value] = ANSWER.exec(text) ?? []
     if (id === undefined || value === undefined) throw usage(texts.get('settle.badAnswer', { text }))
-    // A counter may have a name such as `s`.
+    // An answer to `invoices:` names a counter, so a name such as `s` must not be read as "sim" (yes).
     return [id, id.startsWith('invoices:') ? value : (yesOrNo(value) ?? value)]
   })
   const count = wholeNumber('--rows', rows, 0, Number.MAX_SAFE_INTEGER)
@@ -184,7 +187,7 @@ async function gather(
     )
     return namespaces.filter((_, at) => found[at] !== undefined)
   }
-  /** Its error names the namespaces that have the sequence. */
+  /** This request throws for an unknown sequence, and that error then names the namespaces that have it. */
   const mustBeHere = (name: string) =>
     admin.request({
       op: 'sequence.get',
@@ -193,7 +196,7 @@ async function gather(
       scope: { company: '', branch: '' },
     })
   const [first] = args
-  // Advice names files such as `invoices.zip`. If that is absent, the error must be about a file.
+  // A single argument such as `invoices.zip` counts as a file even if it is absent, so that the error names a file.
   const mayBeFile = first !== undefined && (existsSync(first) || (args.length === 1 && FILE_NAME.test(first)))
   const isFile = first === STDIN || (mayBeFile && (await homesOf(first)).length === 0)
   const [name, files] = isFile ? [undefined, args] : [first, args.slice(1)]

@@ -7,8 +7,8 @@ import { checkPeriod } from '../numbering/period.ts'
 import { type ScopeOptions, scopeOf } from './sequence-options.ts'
 
 /**
- * The value that a person means: people copy a number from a document, with the prefix of its sequence or range, and leave out
- * zeros on the left. Anything else stays as it is, and the cluster says what is wrong with it.
+ * Converts a number as a person types it into the counter's value: removes the prefix, and adds leading zeros.
+ * Any other text is returned unchanged, for the cluster to refuse.
  */
 export async function valueMeant(
   context: Context,
@@ -30,7 +30,7 @@ export async function valueMeant(
   if (text.length <= spec.width) return padded(text, spec.width)
   const { ranges } = await context.ask({ op: 'sequence.ranges', namespace, name, scope })
   const prefix = text.slice(0, -spec.width)
-  // The same digits in another period are another number.
+  // Refuse a prefix that names another period, because the same digits are a different number there.
   const named = splitPeriodPrefix(withScope(spec, found.scope), prefix)
   if (named?.rest === '' && named.period !== found.scope.period)
     throw usage(context.texts.get('sequence.otherPeriod', { text: printable(text), period: named.period }))

@@ -172,7 +172,7 @@ async function list(context: Context, options: ListOptions): Promise<void> {
   const isCsv = options.export !== undefined
   if (isCsv && options.export !== 'csv')
     throw complaint('notAmong', { flag: '--export', text: options.export, allowed: 'csv' })
-  // An incomplete list would be mistaken for a complete one.
+  // Exports and lists of held counters have no default row limit, because a cut one would be taken for complete.
   const isWhole = options.limit === undefined && (isCsv || options.held === true)
   const limit = isWhole ? Number.MAX_SAFE_INTEGER : rowLimit(options.limit)
   const { prefix = '', held = false } = options
@@ -298,7 +298,7 @@ async function next(context: Context, options: NextOptions, name: string): Promi
     { name, scope, first: prefix + first, last: prefix + last, count: result.count, period, prefix },
     () => {
       out.line(result.count === 1 ? prefix + first : `${prefix}${first} ${prefix}${last}`)
-      // A scheduled script would get mail for each line on stderr.
+      // Name the counter only at a terminal, because cron sends a mail for any output on stderr.
       if (out.isForPerson) out.say('counter.named', { counter: counterText(context, name, scope) })
     },
   )

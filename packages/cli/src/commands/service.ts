@@ -24,7 +24,7 @@ interface Options {
   readonly name?: string
 }
 
-/** A member as a service of Windows. Elsewhere systemd runs it: the packages bring a unit. */
+/** Adds `tranca service`, which runs a member as a Windows service. On Linux, the packages bring a systemd unit. */
 export function addService(kit: Kit, program: Command): void {
   const service = group(kit, program, 'service', 'help.service')
   const name = ['--name <name>', 'option.serviceName', SERVICE_NAME] as const
@@ -93,13 +93,13 @@ async function install(
   const name = nameOf(options)
   const config = resolve(options.config)
   const plan = await planOf(name, config, options.logs)
-  // The same command again finishes what was interrupted.
+  // The service may exist from an interrupted installation, which this run then finishes.
   const former = await runWindows(['sc', 'qc', name, '8192']).catch(() => '')
   const isThere = runsWith(former, config)
   for (const folder of plan.folders) mkdirSync(folder, { recursive: true })
   const home = dirname(config)
   const kept = readKeptAuthority(home)
-  // The notice must exist before the service can get the right to read it.
+  // Write the renewal's notice file now, because the service can get read access only to a file that exists.
   if (kept !== undefined) publishNotice(home, kept)
   const files = [...plan.files, ...(kept === undefined ? [] : [memberFiles(home).notice])]
   for (const command of installation({ ...plan, files }, isThere)) await runWindows(command)
@@ -115,7 +115,7 @@ async function remove(context: Context, options: Options): Promise<void> {
   const name = nameOf(options)
   await stopService(name)
   await runWindows(['sc', 'delete', name])
-  // A member whose authority is offline, or that has no alarms, has no such task.
+  // Ignore failures, because a member without the authority or without alarms has no such scheduled task.
   for (const removal of taskRemovals(name)) await runWindows(removal).catch(() => '')
   context.out.say('say.serviceRemoved', { name })
 }
@@ -154,7 +154,7 @@ async function planOf(name: string, config: string, logs: string | undefined): P
       license?.validation?.proxyLoginFile,
       settings.http.directory?.bindPasswordFile,
       ...tpms.map((tpm) => tpm.ownerPasswordFile),
-      // A secret has its own access list, and does not get the rights of its folder.
+      // Each file of a soft hardlock is listed, because a secret file does not inherit the rights of its folder.
       ...devices
         .filter(existsSync)
         .flatMap((folder) => readdirSync(folder).map((file) => join(folder, file))),
@@ -172,7 +172,10 @@ async function planOf(name: string, config: string, logs: string | undefined): P
   }
 }
 
-/** @throws CliError; the addresses of a configuration that was read have passed before */
+/**
+ * Returns the port of a listening address.
+ * @throws CliError if the address is malformed
+ */
 function portOf(address: string): number {
   const read = readAddress(address, { listen: true })
   if (typeof read === 'string') throw complaint('expected', { subject: address, expected: read })

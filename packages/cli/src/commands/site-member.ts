@@ -20,7 +20,7 @@ import {
 } from '../site/settings.ts'
 
 const SESSION_TTL_MS = 10_000
-/** Waiting does not help against these: somebody must change something here or at the center. */
+/** The center's refusals that do not end by waiting. Somebody must change a setting at the site or at the center. */
 const LASTING: readonly string[] = [
   'noDelegation',
   'unknownSite',
@@ -39,7 +39,7 @@ const centerOptions: NonNullable<LeafSpec['options']> = [
   ['-c, --config <file>', 'option.siteConfig', SITE_FILE],
 ]
 
-/** The commands for the cluster of a site. */
+/** Adds the commands that run at a site: `site join`, `site run` and `site status`. */
 export function addSiteMember(kit: Kit, site: Command): void {
   leaf(
     kit,
@@ -85,7 +85,7 @@ export function addSiteMember(kit: Kit, site: Command): void {
   )
 }
 
-/** Asks the center for units once. If that works, it will work every day. */
+/** Runs `site join`: asks the center for units once, and saves the connection's settings if that works. */
 async function join(context: Context, options: CenterOptions): Promise<void> {
   const { out } = context
   const settings = settingsFrom(options)
@@ -134,7 +134,7 @@ async function run(context: Context, options: CenterOptions & { readonly once?: 
   out.say('say.siteStopped')
 }
 
-/** Several members may run this program: one of them works, and another one goes on when it ends. */
+/** Runs the site's agent under a lock. If several members run it, one works, and another takes over when it ends. */
 async function runAlone(
   { addresses, client, network }: Context,
   signal: AbortSignal,
@@ -167,7 +167,7 @@ function withAgent<T>(
         inNamespace: (namespace) => context.connect({ namespace, ttlMs: SESSION_TTL_MS }),
         center: () =>
           connectToCenter(center).catch((error: unknown) => {
-            // The error itself reads like one of the site's own cluster.
+            // Name the center, because the error alone would seem to be about the site's own cluster.
             context.out.warn('say.centerSilent', { center: settings.center })
             throw error
           }),
@@ -179,7 +179,10 @@ function withAgent<T>(
   )
 }
 
-/** Sites share the namespace `site`. The site of a tenant has no right to it, and uses the first namespace of its own. */
+/**
+ * Opens a session at the center, in the namespace `site`.
+ * A tenant's site that may not use it takes the first namespace to which it has rights.
+ */
 async function connectToCenter(center: Context): Promise<Session> {
   try {
     return await center.connect({ ttlMs: SESSION_TTL_MS })

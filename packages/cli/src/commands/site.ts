@@ -19,7 +19,9 @@ interface DelegateOptions {
 
 type SiteView = ResultOf<'site.list'>['sites'][number]
 
-/** `tranca site`: units of one contract for clusters at several places. These are the commands for the center. */
+/**
+ * Adds `tranca site`, with which clusters at several places share one contract. This file has the center's commands.
+ */
 export function addSite(kit: Kit, program: Command): void {
   const site = group(kit, program, 'site', 'help.site')
   leaf(
@@ -173,7 +175,7 @@ async function delegate(context: Context, options: DelegateOptions, name: string
   const named = wholeNumber('--min', options.min, 0, siteUnitsMax)
   const max = wholeNumber('--max', options.max, 1, siteUnitsMax)
   if (max === undefined) throw complaint('missing', { flag: '--max' })
-  // Without --min, the site keeps the units that it always has, as far as the new maximum allows.
+  // Without `--min`, the site keeps its present minimum, as far as the new maximum allows.
   const share = (await siteNamed(context, name)).products.find((one) => one.product === product)
   const min = named ?? Math.min(share?.min ?? 0, max)
   const preview = await askPreview(context, { share: { site: name, product, min, max } })
@@ -188,7 +190,10 @@ async function delegate(context: Context, options: DelegateOptions, name: string
   })
 }
 
-/** The site gives back what is free within a minute. The rest comes back when its users leave, or when its time is over. */
+/**
+ * Takes a site's units back.
+ * Free units return within a minute, and the others when their users leave or their lease ends.
+ */
 async function recall(
   context: Context,
   options: Pick<DelegateOptions, 'product' | 'dryRun'>,
@@ -264,7 +269,7 @@ function rowsOf({ site, contactMs, products }: SiteView): (string | number)[][] 
   })
 }
 
-/** Empty for a moment that there never was. */
+/** Formats a time to the minute. The time 0 means "never", and gives an empty text. */
 function minuteOf(wallMs: number): string {
   return wallMs === 0 ? '' : formatMoment(wallMs).slice(0, 'YYYY-MM-DD HH:MM'.length)
 }
