@@ -9,13 +9,13 @@ export async function confirm(context: Context, question: string, yes: boolean |
   if (!(await agrees(context, question))) throw usage(texts.get('say.notDone'))
 }
 
-/** Asks a question for yes or no. Without a terminal, the answer is no. */
+/** Asks a yes-or-no question. Without a terminal, the answer is no. */
 export async function agrees({ io, texts }: Context, question: string): Promise<boolean> {
   const answer = (await io.ask?.(texts.get('say.ask', { question }))) ?? ''
   return yesOrNo(answer) === 'yes'
 }
 
-/** In either language. Undefined: it is neither. */
+/** Parses a typed yes or no, in English or Portuguese. Returns undefined for any other text. */
 export function yesOrNo(typed: string): 'yes' | 'no' | undefined {
   const word = typed.trim().toLowerCase()
   if (['y', 'yes', 's', 'sim'].includes(word)) return 'yes'

@@ -45,21 +45,21 @@ const LOOK_TIMEOUT_MS = 1_000
 /** The installation type, as an application names it when it connects. */
 type Installation = NonNullable<Parameters<typeof connect>[0]['installation']>
 
-/** The environment of one call of the program. */
+/** Everything that one run of a command needs: its output, its language, and the connection to the cluster. */
 export class Context {
   readonly io: Io
   readonly texts: Texts
   readonly out: Output
   readonly addresses: readonly string[]
-  /** False: nothing names a cluster, and `addresses` are only the usual ones of this machine. */
+  /** False if no option, variable or file names a cluster, so that `addresses` has only the loopback defaults. */
   readonly knowsCluster: boolean
   readonly namespace: string
   /** False if neither an option nor the environment names a namespace, so `namespace` is the default. */
   readonly isNamespaceChosen: boolean
   readonly timeoutMs: number
-  /** The name that people see in lists if this call holds something. */
+  /** The client name under which lists of locks and sessions show this command. */
   readonly client: string
-  /** User or thread, unless `--owner` names another. */
+  /** The default owner of this command's locks and numbers: the name of the system's user. */
   readonly owner: string
   readonly #options: CommonOptions
   readonly #knownTls: NetworkFlags | undefined
@@ -83,28 +83,28 @@ export class Context {
     this.owner = nonEmpty(env.USER) ?? nonEmpty(env.USERNAME) ?? 'tranca'
   }
 
-  /** The same call, about a namespace that an argument names. */
+  /** Returns a copy of this context for another namespace. */
   inNamespace(namespace: string): Context {
     return new Context(this.io, this.texts, this.#options, namespace)
   }
 
-  /** The same call, which asks nothing. */
+  /** Returns a copy of this context that never asks the user. */
   withoutTerminal(): Context {
     const { ask: _ask, askSecret: _askSecret, ...io } = this.io
     return new Context(io, this.texts, this.#options, this.namespace)
   }
 
-  /** Only the commands that use it look for it: not every user has a home directory. */
+  /** The path of the file with saved sessions. It is found on demand, because not every user has a home directory. */
   get sessionFile(): string {
     return sessionFilePath(this.#options.sessionFile, this.io.env)
   }
 
-  /** How the nodes are reached, and how this call proves who it is; its files are read only by those who ask nodes. */
+  /** The TLS settings and access token for the cluster. Their files are read only when a command connects. */
   get network(): NetworkOptions {
     return networkOptions(this.#options, this.io.env, this.#knownTls)
   }
 
-  /** Runs with a connection for reading and managing the cluster. */
+  /** Runs `work` with a connection that reads and manages the cluster without a session, and closes it afterwards. */
   async withAdmin<T>(work: (admin: Admin) => Promise<T>): Promise<T> {
     const { client, network, timeoutMs: deadlineMs } = this
     const admin = openAdmin(this.addresses, { ...network, client, deadlineMs })
@@ -117,12 +117,12 @@ export class Context {
     }
   }
 
-  /** One request to the leader. */
+  /** Sends one request to the leader, without a session. */
   ask<N extends AdminOperationName>(request: RequestOf<N>): Promise<ResultOf<N>> {
     return this.withAdmin((admin) => admin.request(request))
   }
 
-  /** Runs with a session that ends with the call and releases everything. */
+  /** Runs `work` in a new session. The session ends afterwards, which releases everything that it holds. */
   async withSession<T>(
     work: (session: Session) => Promise<T>,
     options: { readonly installation?: Installation; readonly ttlMs?: number } = {},
@@ -140,13 +140,13 @@ export class Context {
     }
   }
 
-  /** Opens a session; reports that no node was reached if there was no leader in time. */
+  /** Opens a session. After a timeout, the error says whether no member answers or the cluster has no leader. */
   async connect(options: {
     readonly ttlMs: number
     readonly marginMs?: number
     readonly lockDelayMs?: number
     readonly installation?: Installation
-    /** Default: that of the call. */
+    /** The session's namespace. The default is the command's. */
     readonly namespace?: string
     readonly signal?: AbortSignal
   }): Promise<Session> {
@@ -161,7 +161,7 @@ export class Context {
     }
   }
 
-  /** No node sent its status: are the nodes away, or do they refuse this client? */
+  /** Returns the error for when no member has sent its status. It says whether they are down or refuse this client. */
   nobodyAnswered(reports: readonly NodeReport[]): CliError {
     const message = 'no node answered'
     const denial = reports.map(denialOf).find((found) => found !== undefined)
@@ -185,7 +185,7 @@ export class Context {
     return new CliError('unreachable', message, { lines: lines.join('\n') })
   }
 
-  /** No answer came in time: is there no leader, or are there no nodes at all? */
+  /** Finds the cause of a timeout, and returns a better error if the cluster has no leader or no member answers. */
   async whyNobody(error: DeadlineError): Promise<Error> {
     const admin = openAdmin(this.addresses, { ...this.network, client: this.client })
     try {
@@ -200,7 +200,7 @@ export class Context {
   }
 }
 
-/** The node answered but did not accept this client: its identity, or its version of the protocol. */
+/** Returns the refusal of a member that did not accept this client's identity or protocol version, if there is one. */
 function denialOf(report: NodeReport): RefusedError | undefined {
   if (report.ok) return undefined
   const { cause } = report.error

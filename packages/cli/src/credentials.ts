@@ -4,7 +4,7 @@ import type { Context } from './context.ts'
 import { CliError, usage } from './errors.ts'
 import { explain } from './explain.ts'
 
-/** A certificate or token, as the cluster's list takes it. */
+/** A new certificate or access token, with the request that adds it to the cluster's list of credentials. */
 export interface NewCredential {
   readonly request: RequestOf<'credential.record'>
   /** The cluster that a certificate is for. */
@@ -14,7 +14,7 @@ export interface NewCredential {
 /** `cert client` and `token new` work without a cluster, so they do not wait long for one. */
 const LOOK_MS = 3_000
 
-/** @returns undefined if it is no client's */
+/** Describes a client certificate for the cluster's list. Returns undefined for any other certificate. */
 export async function ofCertificate(certificate: X509Certificate): Promise<NewCredential | undefined> {
   const { identityOf, keyIdOf } = await import('@tranca/node/internal')
   const identity = identityOf(certificate)
@@ -30,7 +30,10 @@ export async function ofToken(token: string, name: string, role = ''): Promise<N
   return { request: { op: 'credential.record', name, role, ...credential, force: false } }
 }
 
-/** @throws CliError if the cluster is another one than that of the certificate; what the cluster refuses */
+/**
+ * Adds a certificate or token to the cluster's list.
+ * @throws CliError if the certificate is for another cluster
+ */
 export async function record(
   context: Context,
   { cluster, request }: NewCredential,
@@ -49,10 +52,9 @@ export async function record(
 }
 
 /**
- * Tells the cluster of a certificate or token that was just made, or tells the user what is left to do.
- *
- * @param file where it is
- * @returns whether the cluster has it now
+ * Records a new certificate or token in the cluster. If that fails, it tells the user how to do so later.
+ * @param file the file that has the certificate or token
+ * @returns true if the cluster has recorded it
  */
 export async function tryToRecord(
   context: Context,

@@ -5,24 +5,20 @@ import type { Context } from './context.ts'
 import { CliError } from './errors.ts'
 import { type DetachedSession, type HeldThing, remember, replace } from './state-file.ts'
 
-/**
- * Requests that the library makes by itself (a cancel, a request under a new number) also use numbers; none
- * of them happens in a call that ends well, and a number too many costs nothing.
- */
+/** Extra request ids that are counted as used, for requests that the library may send by itself, such as a cancel. */
 const SPARE_IDS = 3
 
 interface Seed {
   readonly ttlMs: number
-  /** Absent: a new session. */
+  /** The key of the session to open again. Without it, a new session is opened. */
   readonly key?: Uint8Array
-  /** Request numbers that earlier calls have used. */
+  /** How many request ids earlier commands have used in this session. */
   readonly usedIds: number
 }
 
 /**
- * A session that can be left alive: the process goes, the session stays until its time to live is over, and a
- * later call opens it again by its key (`session.open` is idempotent by key). What the library needs of the
- * outside is handed to it in a form that can be cut off, because closing a session would end it.
+ * A session that outlives this process until its TTL ends. A later command opens it again with its key.
+ * Closing the session would end it, so the process leaves by cutting off the library's network and timers instead.
  */
 export class DetachableSession {
   readonly session: Session
@@ -39,21 +35,23 @@ export class DetachableSession {
     this.#usedIds = seed.usedIds
   }
 
-  /** Opens a new session. */
   static open(context: Context, ttlMs: number): Promise<DetachableSession> {
     return DetachableSession.#start(context, { ttlMs, usedIds: 0 })
   }
 
-  /** @throws CliError `sessionUnknown` if it is over */
+  /**
+   * Opens a session that an earlier command has saved.
+   * @throws CliError `sessionUnknown` if it has ended
+   */
   static async reopen(context: Context, left: DetachedSession): Promise<DetachableSession> {
     const key = Uint8Array.from(Buffer.from(left.key, 'hex'))
     const found = await DetachableSession.#start(context, { ttlMs: left.ttlMs, key, usedIds: left.lastId })
     if (found.session.id !== left.session) {
-      // The key was unknown, so this opened a new session, which holds nothing.
+      // The saved session has ended, so its key has opened a new, empty one. Close that again.
       await found.close(context.timeoutMs)
       throw new CliError('sessionUnknown', `session ${left.session} is over`, { session: left.session })
     }
-    // A number must be larger than all that the session has used: reads may use up those in between.
+    // Request ids must grow within a session. So use up the ids of the earlier commands with harmless reads.
     const skipped = Array.from({ length: left.lastId }, () =>
       found.session.request({ op: 'session.get', session: left.session }, { deadlineMs: context.timeoutMs }),
     )
@@ -96,7 +94,7 @@ export class DetachableSession {
     this.#outside.cut()
   }
 
-  /** Leaves the session alive, with everything that it still holds. */
+  /** Saves a reopened session again, and disconnects without ending it. */
   async leaveAgain(context: Context, { held, owner }: DetachedSession): Promise<DetachedSession> {
     const session = this.#describe(context, held, owner)
     await replace(context.sessionFile, context.io.now(), session)
@@ -104,7 +102,10 @@ export class DetachableSession {
     return session
   }
 
-  /** Takes something, stores the session, and leaves it alive; after any failure, the session ends. */
+  /**
+   * Runs `take`, which acquires a lock or number, then saves the session and disconnects without ending it.
+   * After any failure, the session is ended.
+   */
   async leaveWith<T>(
     context: Context,
     take: () => Promise<{ readonly held: HeldThing; readonly owner: string; readonly result: T }>,
@@ -112,7 +113,7 @@ export class DetachableSession {
     try {
       const { held, owner, result } = await take()
       const session = this.#describe(context, held, owner)
-      // The connection still exists: what cannot be stored is released.
+      // Save the session before disconnecting, so that it can still be ended if the file cannot be written.
       await remember(context.sessionFile, context.io.now(), session)
       this.#outside.cut()
       return { session, result }
@@ -138,7 +139,7 @@ export class DetachableSession {
   }
 }
 
-/** Network and timers as the library takes them, until they are cut off: then nothing happens any more. */
+/** The network and timers for the client library. After `cut`, they send nothing and fire no more. */
 class CutOff {
   readonly transport: Transport
   readonly clock: Clock

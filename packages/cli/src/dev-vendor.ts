@@ -18,13 +18,13 @@ import type { Products } from './dev-settings.ts'
 import { repeated } from './repeated.ts'
 
 const DAYS = 30
-/** A key that ends sooner is replaced. */
+/** A development license key with fewer days left than this is replaced. */
 const DAYS_LEFT_MIN = 7
 const SAMPLE_PRODUCTS: Products = { 4000: 100 }
 
 /**
- * The vendor of a development cluster with soft hardlocks: it has a key pair in the cluster's folder, gives each member a
- * soft hardlock, and installs a license key that lists them. Its product 4000 is there to try licenses with.
+ * Acts as the vendor of a development cluster. It keeps a key pair in the cluster's folder, gives each member a soft
+ * hardlock, and installs a license key that lists them and has the sample product 4000.
  */
 export class DevVendor {
   readonly #directory: string
@@ -33,7 +33,7 @@ export class DevVendor {
     this.#directory = directory
   }
 
-  /** File with the public key; makes the pair if there is none. */
+  /** Returns the path of the vendor's public key, and creates the key pair if there is none. */
   publicKeyFile(): string {
     const file = join(this.#directory, 'vendor', 'vendor-public.pem')
     if (!existsSync(file)) {
@@ -43,7 +43,7 @@ export class DevVendor {
     return file
   }
 
-  /** Where the member finds its soft hardlock, which is there from now on. */
+  /** Returns the folder of a member's soft hardlock, and creates that hardlock if there is none. */
   hardlockFolder(member: string): string {
     this.#token(member)
     return softHardlockFolder(this.#directory, member)
@@ -71,7 +71,7 @@ export class DevVendor {
     if (isWhole && lasts && products === undefined) return
     const license = licenseFor(tokens, products ?? SAMPLE_PRODUCTS, { serial: validity.serial + 1, today })
     const file = formatKeyFile(signKey(license, readFileSync(this.#privateKeyFile, 'utf8')))
-    // No member opens a soft hardlock before a license key allows it, so none can have told the others of it.
+    // `force` skips the check for a proved hardlock. No member opens a soft hardlock before a key allows it.
     await admin.request({ op: 'key.install', file, force: true })
   }
 
@@ -79,7 +79,7 @@ export class DevVendor {
     return join(this.#directory, 'vendor', 'vendor-private.pem')
   }
 
-  /** The member's soft hardlock, as it is or new. All have the family's secret of the first one. */
+  /** Reads or creates a member's soft hardlock. All hardlocks of the cluster share one family secret. */
   #token(member: string): SoftToken {
     const folder = softHardlockFolder(this.#directory, member)
     const file = join(folder, `${member}.hardlock`)

@@ -4,9 +4,9 @@ import { say, type texts } from './texts/complaints.ts'
 
 export { Exit } from '@tranca/tool/program'
 
-/** A wrong call of the program, or a problem on this machine. */
+/** An error that the command reports to its user, such as a wrong option or a problem on this machine. */
 export class CliError extends SentenceError {
-  /** `USAGE`, unless the catalog has a separate text under `cause.CODE`. */
+  /** The error's stable code. It is `USAGE`, unless the catalog has a separate text under `cause.CODE`. */
   readonly code: string
   readonly detail: Readonly<Record<string, unknown>>
 
@@ -18,23 +18,26 @@ export class CliError extends SentenceError {
   }
 }
 
-/** @param text a string is in the user's language already */
+/** Returns an error for a wrong use of the command. A plain string must be in the user's language already. */
 export function usage(text: Sentence | string): CliError {
   const message = typeof text === 'string' ? readable(text) : text
   return new CliError('USAGE', message, { message: String(message) })
 }
 
-/** A wrong call, by a code of `texts/complaints.ts`. */
+/** Returns a usage error with a text from `texts/complaints.ts`. */
 export const complaint: Saying<typeof texts, CliError> = (code, ...values) => usage(say(code, ...values))
 
-/** The option or file, and why it cannot be used. */
+/** Returns a usage error that names an option or file, and why it cannot be used. */
 export function failed(subject: string, error: unknown): CliError {
   return usage(sentenceOf(error).map((reason) => `${subject}: ${reason}`))
 }
 
 const systemCodes = ['ENOENT', 'EEXIST', 'EACCES', 'EPERM', 'EISDIR', 'ENOTDIR', 'ENOSPC'] as const
 
-/** What any error says. One that only puts a place before the message of its cause has the sentence of the cause. */
+/**
+ * Returns any error's message as a translatable sentence.
+ * If the message only adds a prefix to its cause's, the cause's sentence is used after that prefix.
+ */
 export function sentenceOf(error: unknown): Sentence {
   const { message, cause, code } = (
     error instanceof Error ? error : new Error(String(error))
@@ -48,13 +51,13 @@ export function sentenceOf(error: unknown): Sentence {
   return new Sentence(code ?? '', {}, (_, translate) => translate(readable(message)))
 }
 
-/** Whoever mistypes a name sees the right ones. */
+/** Returns the error for an unknown member's name. It lists the valid names. */
 export function unknownMember(node: string, members: readonly { readonly name: string }[]): CliError {
   const names = members.map(({ name }) => name).join(', ')
   return new CliError('unknownMember', `no member is named '${node}'`, { id: node, names })
 }
 
-/** Of an error of a file it keeps what people understand: `ENOENT: no such file or directory, open 'x'`; of YAML, the place. */
+/** Shortens an error message for people: removes a system error's code and call, and a YAML error's source excerpt. */
 function readable(text: string): string {
   return text
     .replace(/( at line \d+, column \d+):\n[\s\S]*$/, '$1')

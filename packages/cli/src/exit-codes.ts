@@ -1,18 +1,17 @@
-/** What the program's exit code says. Documented in every `--help`; scripts may rely on them. */
+/** The exit codes of `tranca`. Every `--help` lists them, and scripts may rely on them. */
 export const exitCodes = {
-  /** Done. */
   ok: 0,
-  /** The cluster refused: held by someone else, late confirmation, not found, not healthy. */
+  /** The cluster has refused, for example because a lock is held or a name is unknown, or it is not healthy. */
   refused: 1,
   /** The command line or a configuration is wrong; nothing was done. */
   usage: 2,
-  /** No leader, or no node answered. */
+  /** The cluster has no leader, or no member has answered. */
   unreachable: 3,
   /** The time allowed has passed. */
   timeout: 4,
   /** Data on disk is damaged. */
   damaged: 5,
-  /** A defect of this program. */
+  /** The program has failed because of a bug. */
   internal: 6,
   /** `lock run` only: the lock was lost while the command ran; the command was ended. */
   lockLost: 7,
@@ -23,20 +22,20 @@ export const exitCodes = {
   notFound: 127,
 } as const
 
-/** Base for a command that a signal ended: 128 + the signal's number, as shells have it. */
+/** A command that a signal has ended exits with this number plus the signal's, as in shells. */
 export const SIGNAL_EXIT_BASE = 128
 
 export type ExitCode = (typeof exitCodes)[keyof typeof exitCodes]
 
 const byErrorCode: Readonly<Record<string, ExitCode>> = {
-  // the wait is over, or no answer came in time
+  // A wait has ended, or no answer came in time.
   timeout: exitCodes.timeout,
   deadline: exitCodes.timeout,
   transferFailed: exitCodes.timeout,
   DEV_NOT_READY: exitCodes.timeout,
   AUTHORITY_WAITING: exitCodes.timeout,
   setupTimeout: exitCodes.timeout,
-  // nobody there
+  // The cluster cannot be reached, or cannot serve the request.
   noLeader: exitCodes.unreachable,
   notLeader: exitCodes.unreachable,
   unreachable: exitCodes.unreachable,
@@ -52,7 +51,7 @@ const byErrorCode: Readonly<Record<string, ExitCode>> = {
   uncertain: exitCodes.unreachable,
   outcomeUnknown: exitCodes.unreachable,
   closed: exitCodes.unreachable,
-  // asked wrongly
+  // The request, the options or the configuration are wrong.
   malformed: exitCodes.usage,
   invalid: exitCodes.usage,
   badReason: exitCodes.usage,
@@ -67,12 +66,12 @@ const byErrorCode: Readonly<Record<string, ExitCode>> = {
   WRONG_NODE: exitCodes.usage,
   ANOTHER_RUN: exitCodes.usage,
   LOCKED: exitCodes.usage,
-  // an older version than the cluster uses
+  // This version is older than the cluster's feature level needs.
   OUTDATED: exitCodes.usage,
   LEDGER_LEVEL_UNKNOWN: exitCodes.usage,
-  // of before a restore: systemd would start it again and again, until somebody sets it aside
+  // The member's data is from before a restore. systemd does not restart it after this exit code.
   SUPERSEDED: exitCodes.usage,
-  // it joins again at its next start
+  // A displaced member joins again at its next start, so it gets an exit code after which systemd restarts it.
   DISPLACED: exitCodes.refused,
   MEMBER_ALIVE: exitCodes.refused,
   NO_SOURCE: exitCodes.usage,
@@ -100,7 +99,7 @@ const byErrorCode: Readonly<Record<string, ExitCode>> = {
   DEV_PORTS_DIFFER: exitCodes.usage,
   DEV_MEMBER_UNKNOWN: exitCodes.usage,
   DEV_PORT_IN_USE: exitCodes.usage,
-  // disk
+  // The data on disk is damaged, or cannot be written.
   LOG_DAMAGED: exitCodes.damaged,
   LOG_SHORT: exitCodes.damaged,
   LEDGER_DAMAGED: exitCodes.damaged,
@@ -118,18 +117,18 @@ const byErrorCode: Readonly<Record<string, ExitCode>> = {
   NO_SPACE: exitCodes.damaged,
   BACKUP_DAMAGED: exitCodes.damaged,
   DRILL_NOT_BEGUN: exitCodes.undecided,
-  // this program
+  // The program has a bug.
   badAnswer: exitCodes.internal,
   INTERNAL: exitCodes.internal,
 }
 
-/** The client has given its session up, because the cluster did not answer. Nobody has refused anything. */
+/** Returns true if the client has given up its session because the cluster did not answer, without any refusal. */
 export function isLostInOutage(error: unknown): boolean {
   const { code, detail } = (error ?? {}) as { code?: unknown; detail?: { reason?: unknown } }
   return code === 'sessionLost' && detail?.reason === 'deadline'
 }
 
-/** The exit code for an error's stable code; `refusal`: whatever else the cluster or this program refuses. */
+/** Returns the exit code for an error code. An unlisted code gives `refused` if `refusal` is true, else `internal`. */
 export function exitCodeFor(code: string | undefined, refusal: boolean): ExitCode {
   const known = code === undefined ? undefined : byErrorCode[code]
   return known ?? (refusal ? exitCodes.refused : exitCodes.internal)

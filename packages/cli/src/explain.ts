@@ -10,15 +10,14 @@ import type { Texts } from './texts/index.ts'
 export interface Explanation {
   readonly code: string
   readonly exitCode: number
-  /** For people: what happened, who holds it, and what to do. */
+  /** The error as a message for people: what has happened, and what to do. */
   readonly text: string
   readonly detail: Readonly<Record<string, unknown>>
 }
 
 /**
  * Converts an error into a code, an exit code and a text of the catalog.
- *
- * @param reader `http`: a user of an ERP, who has no command line
+ * @param reader `http` selects texts for an ERP's user, who has no command line
  */
 export function explain(error: unknown, texts: Texts, reader: 'cli' | 'http' = 'cli'): Explanation {
   const refusedFile = explainFile(error, texts)
@@ -39,14 +38,14 @@ export function explain(error: unknown, texts: Texts, reader: 'cli' | 'http' = '
   if (known !== undefined) return { code: code!, exitCode, text: known, detail }
   if (code !== undefined) return { code, exitCode, text: texts.phrase(sentenceOf(error)), detail }
   if (error instanceof RangeError) {
-    // The client, and the cluster's configuration, report an option out of range in this way.
+    // The client library and the configuration throw a `RangeError` for an option that is out of range.
     return { code: 'USAGE', exitCode: exitCodeFor('USAGE', false), text: texts.phrase(message), detail }
   }
   const text = texts.get('cause.INTERNAL', { message })
   return { code: 'INTERNAL', exitCode: exitCodeFor('INTERNAL', false), text, detail }
 }
 
-/** A file that the reader refuses. An error that only gives the refusal another code keeps that code. */
+/** Explains a `FileError`, or an error that wraps one and then keeps its own code. Returns undefined for others. */
 function explainFile(error: unknown, texts: Texts): Explanation | undefined {
   if (!(error instanceof Error)) return undefined
   const refusal = error instanceof FileError ? error : error.cause
@@ -60,7 +59,10 @@ function explainFile(error: unknown, texts: Texts): Explanation | undefined {
   return { code, exitCode: exitCodes.usage, text, detail: { message: error.message, file, problems } }
 }
 
-/** A line of a file that the cluster refuses, and why. Where the cluster does not answer, nothing is wrong with the line. */
+/**
+ * Returns an error that names the line of a file that the cluster has refused.
+ * A timeout or an outage is returned unchanged, because the line is not at fault.
+ */
 export function refusedLine(
   error: unknown,
   texts: Texts,
@@ -73,9 +75,9 @@ export function refusedLine(
   return new CliError('fileRefused', `line ${place.line}: ${reason}`, { ...place, reason })
 }
 
-/** What the system refuses is no defect of this program: a folder that is not there, no rights, a full disk. */
+/** Converts a file system error, such as a missing folder or a full disk, so that it is not reported as a bug. */
 function ofFile(error: unknown): CliError | undefined {
-  // The storage names what it was about to do; what stood in its way is the cause.
+  // A storage error may wrap the system's error, which then tells the user more.
   if (error instanceof Error && error.cause instanceof Error && 'code' in error.cause)
     if (['EACCES', 'EISDIR', 'ENOTDIR', 'EPERM', 'EROFS'].includes(String(error.cause.code)))
       return ofFile(error.cause)

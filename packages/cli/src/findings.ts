@@ -3,7 +3,7 @@ import { lineOf, type Style } from '@tranca/health/texts'
 import { formatDuration, formatMoment } from './durations.ts'
 import type { Texts } from './texts/index.ts'
 
-/** A finding as one line for a terminal or a message. */
+/** Formats a finding as one line for a terminal or an alarm. */
 export function findingText(finding: Finding, texts: Texts): string {
   return lineOf(finding, styleOf(texts))
 }

@@ -1,11 +1,11 @@
 import type { Context } from './context.ts'
 import { complaint } from './errors.ts'
 
-/** `--center-ca` for `centerCa`. */
+/** Returns the flag of an option, such as `--center-ca` for `centerCa`. */
 export const flagOf = (name: string): string =>
   `--${name.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}`
 
-/** Refuses options that ask for another result than this form of the command gives. @throws CliError */
+/** Throws a usage error if one of the named options is given, because this form of the command cannot honor it. */
 export function refuseGiven<Options extends object>(
   options: Options,
   names: readonly (keyof Options & string)[],
@@ -16,7 +16,7 @@ export function refuseGiven<Options extends object>(
   if (given !== undefined) throw complaint(why, { flag: flagOf(given), other })
 }
 
-/** Warns of options that are merely useless in this form of the command: scripts that give them go on working. */
+/** Warns of given options that have no effect in this form of the command. Scripts that pass them keep working. */
 export function warnGiven<Options extends object>(
   { out }: Context,
   options: Options,

@@ -1,7 +1,7 @@
 import { dirname, join } from 'node:path'
 import { readText } from '@tranca/tool/saved-file'
 
-/** Where the packages keep the configuration of a machine's member. */
+/** The paths at which the packages keep a member's configuration and data. */
 export const INSTALLED =
   process.platform === 'win32'
     ? placesIn(`${process.env.ProgramData ?? 'C:\\ProgramData'}\\Tranca`)
@@ -14,7 +14,7 @@ export const INSTALLED =
         alarmState: '/var/lib/tranca-alarm/state.json',
       }
 
-/** Of a declared set-up, in the folder of the configuration. Each service of the set-up runs while its file exists. */
+/** The state files of `init --config`, beside node.yml. Each of its background services runs while its file exists. */
 export const SETUP_FILES = { identity: 'setup.json', pending: 'unfinished-setup.json' } as const
 
 function placesIn(folder: string) {
@@ -28,11 +28,11 @@ function placesIn(folder: string) {
   }
 }
 
-/** How to reach the cluster of this machine: written by `tranca init`, read by all commands that are told nothing else. */
+/** The content of connection.json, which `tranca init` writes. Commands use it if no addresses are given. */
 export interface InstalledConnection {
   readonly version: 1
   readonly addresses: readonly string[]
-  /** Files with absolute paths; the certificate is an administrator's, so only root can read its key. */
+  /** The absolute paths of the TLS files. The certificate is an administrator's, so only root can read its key. */
   readonly tls?: { readonly ca: string; readonly cert: string; readonly key: string } | undefined
 }
 
@@ -42,18 +42,17 @@ function connectionFile(env: Env): string {
   return env.TRANCA_CONNECTION || join(INSTALLED.config, 'connection.json')
 }
 
-/** The configuration of the member that the installed connection belongs to. */
+/** Returns the path of the node.yml beside this machine's connection.json. */
 export function installedConfigFile(env: Env): string {
   return join(dirname(connectionFile(env)), 'node.yml')
 }
 
-/** Undefined on a machine without one. */
+/** Reads this machine's connection.json. Returns undefined if it is missing or invalid. */
 export function installedConnection(env: Env): InstalledConnection | undefined {
   try {
     const connection = JSON.parse(readText(connectionFile(env))) as InstalledConnection
     return connection?.version === 1 && Array.isArray(connection.addresses) ? connection : undefined
   } catch {
-    // The file is missing or not ours: use the defaults.
     return undefined
   }
 }

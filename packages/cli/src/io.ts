@@ -1,17 +1,17 @@
 import { createInterface } from 'node:readline'
 import { ask, askBesidePipe, askSecret, hasInput, type ProgramIo, programIo } from '@tranca/tool/program'
 
-/** What surrounds the program, so that tests can replace it. */
+/** The program's access to the terminal, standard input and signals. Tests replace it. */
 export interface Io extends ProgramIo {
   /** Asks the user at the terminal; undefined without a terminal. */
   readonly ask?: (question: string) => Promise<string>
-  /** The same, for what nobody may read over the shoulder. */
+  /** Asks for a secret at the terminal, without showing what is typed. */
   readonly askSecret?: (question: string) => Promise<string>
   /** Asks at the terminal while standard input is a pipe or a file. */
   readonly askBesidePipe?: (question: string) => Promise<string>
-  /** Whether standard input brings data. */
+  /** Returns true if data is piped or redirected to standard input. */
   hasInput?(): Promise<boolean>
-  /** Calls back at each of the signals; the returned function removes the handler. */
+  /** Calls `listener` at each of the signals. The returned function removes the handler. */
   onSignal(signals: readonly NodeJS.Signals[], listener: (signal: NodeJS.Signals) => void): () => void
   /** Calls `listener` when standard input ends, and `onLine` for each line. The returned function stops the reading. */
   onInputEnd?(listener: () => void, onLine?: (line: string) => void): () => void
@@ -41,8 +41,8 @@ export function processIo(): Io {
 }
 
 /**
- * The signals of this system that mean the same. On Windows nobody can send SIGTERM: there Ctrl-Break and a window that is
- * closed, which is told as SIGHUP, ask a program to stop.
+ * Returns the signals that stand for `signal` on this system.
+ * Windows has no SIGTERM: there, Ctrl-Break and closing the window (SIGHUP) ask a program to stop.
  */
 export function signalsFor(signal: NodeJS.Signals, platform = process.platform): readonly NodeJS.Signals[] {
   if (platform !== 'win32') return [signal]

@@ -7,14 +7,17 @@ import type { Context } from './context.ts'
 const POLL_MS = 5
 
 export interface LockKeeper {
-  /** Others were in the queue before it: they would get the lock too early, so its holder must keep it itself. */
+  /**
+   * True if other requests are ahead of the keeper in the lock's queue.
+   * They would get the lock too early, so the present holder must keep it.
+   */
   readonly isBehindOthers: boolean
   close(): Promise<void>
 }
 
 /**
- * Keeps a lock for `keepMs` from now, whatever becomes of its holder. A second session queues for the lock and is never renewed:
- * it gets the lock when the holder releases it or dies, and has it until its own time is over.
+ * Keeps a lock for `keepMs` from now, even if its holder dies. A second session, the keeper, queues for the lock and is
+ * never renewed. It gets the lock after the holder, and has it until the session expires.
  */
 export function queueKeeper(
   context: Context,

@@ -1,14 +1,13 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { exitCodeFor, exitCodes, isLostInOutage } from './exit-codes.ts'
 
-/** Between two attempts to reach the cluster. */
+/** The pause between two attempts to reach the cluster during an outage. */
 const PAUSE_MS = 500
 
 /**
- * Waits for a lock through outages. A session that only waited has lost nothing but its place in the queue, so a new one asks
- * again. A cluster that cannot be reached at the start, or at the end of the wait, is an error.
- *
- * @param acquire opens a session, and waits for the given time; -1: without an end
+ * Waits for a lock, and asks again in a new session if an outage ends the old one.
+ * It throws if the cluster cannot be reached at the start, or at the end of the wait.
+ * @param acquire opens a session, and waits for the lock for the given time. -1 means no limit.
  */
 export async function throughOutages<T>(
   acquire: (waitMs: number) => Promise<T>,
@@ -31,7 +30,10 @@ export async function throughOutages<T>(
   }
 }
 
-/** `deadline`: a leader has appeared just after the attempt. */
+/**
+ * Returns true if an error means that the cluster was unreachable.
+ * A timeout counts, because a leader may have appeared just after it.
+ */
 function isAway(error: unknown): boolean {
   const { code } = error as { readonly code?: string }
   return code === 'deadline' || exitCodeFor(code, true) === exitCodes.unreachable

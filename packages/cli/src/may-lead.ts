@@ -2,25 +2,23 @@ import type { NodeStatus } from '@tranca/client'
 import type { Context } from './context.ts'
 import { formatDuration, formatMoment } from './durations.ts'
 
-/** Whether a member may lead, and what its hardlock has to do with it. */
+/** Whether a member's hardlock allows it to lead, and the details of that hardlock. */
 export interface MayLead {
   readonly may: boolean
-  /** Serial and make of the device that it has, or had last. */
+  /** The serial of the member's present or last hardlock. */
   readonly serial: string
   readonly model: string
-  /** How long ago it last convinced the node that was asked. */
+  /** How long ago the member last proved its hardlock to the member that was asked. */
   readonly provedAgoMs?: number | undefined
-  /** Why it has no device, as a code; and since when, by the wall clock here. */
+  /** The code of the reason why the member may not lead. `sinceMs` is the time at which its device went missing. */
   readonly trouble?: string | undefined
   readonly sinceMs?: number | undefined
 }
 
 /**
- * What is known of a member's hardlock. Others judge whether it may lead; why it may not, it knows best itself.
- *
- * @param best of the node that leads, or knows most
- * @param said by the member; undefined: it did not answer
- * @returns undefined if the license key asks for no hardlock
+ * Returns the state of a member's hardlock, or undefined if the license key requires none.
+ * @param best the status of the leader or the best-informed member, which says whether the member may lead
+ * @param said the member's own status, which has the reason if it may not. It is undefined if it did not answer.
  */
 export function mayLead(best: NodeStatus, id: number, said: NodeStatus | undefined): MayLead | undefined {
   if (best.hardlock === undefined) return undefined
@@ -46,14 +44,14 @@ function troubleOf(
   return device.trouble ?? 'notProved'
 }
 
-/** "yes, proved 4 s ago", or "no: absent since 10:14". */
+/** Says whether a member may lead, such as "yes, proved 4 s ago" or "no: absent since 10:14". */
 export function mayLeadText({ texts }: Context, found: MayLead): string {
   const { may, provedAgoMs = 0 } = found
   if (may) return texts.get('say.mayLead', { ago: formatDuration(provedAgoMs) })
   return texts.get('say.mayNotLead', { why: troubleText({ texts }, found) })
 }
 
-/** "absent since 10:14" */
+/** Describes a hardlock's trouble, such as "absent since 10:14". */
 export function troubleText(
   { texts }: Pick<Context, 'texts'>,
   { trouble = 'notProved', sinceMs }: Pick<MayLead, 'trouble' | 'sinceMs'>,

@@ -1,7 +1,7 @@
 import type { NodeStatus } from '@tranca/client'
 import type { Context } from './context.ts'
 
-/** What the members say of themselves. `best` is the leader, or else the member with the highest term. */
+/** Asks all members for their status. `best` is the leader's, or else that of the member with the highest term. */
 export async function statusOfMembers(
   context: Context,
 ): Promise<{ best: NodeStatus; answered: NodeStatus[] }> {
@@ -13,7 +13,7 @@ export async function statusOfMembers(
   return { best, answered }
 }
 
-/** The status with the hardlocks as they count without an emergency key, which ends at midnight. */
+/** Returns the status with the hardlocks as they will count at midnight, when an emergency key ends. */
 export function withoutEmergency(status: NodeStatus): NodeStatus {
   return status.hardlockAfterEmergency ? { ...status, hardlock: status.hardlockAfterEmergency } : status
 }

@@ -4,10 +4,10 @@ import { CliError } from './errors.ts'
 import { outputForms } from './output.ts'
 import type { Texts } from './texts/index.ts'
 
-/** More commands than these are no help. */
+/** The most commands that are suggested in place of an unknown one. */
 const HINTS_MAX = 3
 
-/** A wrong command line ends with a right one. */
+/** Converts Commander's error about a wrong command line into one that ends with a hint or a working example. */
 export function withExample(error: CommanderError, texts: Texts, example: string, command: Command): Error {
   if (isHelp(error)) return error
   const complaint = complaintOf(error, texts)
@@ -17,8 +17,8 @@ export function withExample(error: CommanderError, texts: Texts, example: string
 }
 
 /**
- * A command that this group does not have may be in another one (`license install` is `key install`); otherwise
- * the help has all that there are.
+ * Adds a hint to the error about an unknown command.
+ * It names the command in another group, such as `key install` for `license install`, or else refers to the help.
  */
 export function withWayOut(error: CommanderError, texts: Texts, group: Command): Error {
   if (isHelp(error)) return error
@@ -35,7 +35,10 @@ export function withWayOut(error: CommanderError, texts: Texts, group: Command):
   return misused([...complaint, hint])
 }
 
-/** The unknown word exists in another role: `version` is an option, and `--json` is a value of `-o`. */
+/**
+ * Returns an error with a hint if the user has confused two forms: `version` for `--version`, or `--json` for
+ * `-o json`.
+ */
 function withOtherSpelling(error: CommanderError, texts: Texts, command: Command): Error | undefined {
   const flags = command
     .createHelp()
@@ -56,13 +59,13 @@ function withOtherSpelling(error: CommanderError, texts: Texts, command: Command
 
 const isHelp = ({ exitCode, code }: CommanderError) => exitCode === 0 || code === 'commander.help'
 
-/** Commander knows a similar name. */
+/** Returns true if Commander's error already suggests a similar name, which it does in a second line. */
 const isSuggested = ({ message }: CommanderError) => message.includes('\n')
 
 const complaintOf = ({ message }: Pick<Error, 'message'>, texts: Texts) =>
   texts.phrase(message.replace(/^error: /, '')).split('\n')
 
-/** The words of the command line are in it, with whatever characters they have. */
+/** Returns a usage error with these lines. They quote the user's input, so control characters are made printable. */
 const misused = (lines: readonly string[]) =>
   new CliError('USAGE', lines[0]!, { lines: lines.map(printable).join('\n') })
 

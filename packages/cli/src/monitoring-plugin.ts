@@ -9,7 +9,7 @@ import type { Texts } from './texts/index.ts'
 
 // The conventions of Nagios, Icinga and their relatives: one line on stdout, figures after a `|`, and the state as exit code.
 
-/** In the order of their exit codes. */
+/** The states of a Nagios plugin. Each one's index is its exit code. */
 export const pluginStates = ['OK', 'WARNING', 'CRITICAL', 'UNKNOWN'] as const
 export type PluginState = (typeof pluginStates)[number]
 
@@ -17,9 +17,9 @@ interface PluginVerdict {
   readonly state: PluginState
   readonly text: string
   readonly tookMs?: number
-  /** Further lines. */
+  /** The lines of detail that follow the plugin's status line. */
   readonly more?: readonly string[]
-  /** Further fields of the JSON form. */
+  /** Further fields for the output of `-o json`. */
   readonly data?: object
 }
 
@@ -38,7 +38,7 @@ export function endAsPlugin(
   throw new Exit(pluginStates.indexOf(state))
 }
 
-/** Whatever keeps a plugin from judging, also a wrong command line, is UNKNOWN. The usual code 2 would mean CRITICAL. */
+/** Runs a command as a Nagios plugin. Any error gives UNKNOWN, because the usual exit code 2 would mean CRITICAL. */
 export async function asPlugin(
   work: () => unknown,
   { io, json, texts }: { io: Io; json: boolean; texts: Texts },

@@ -6,7 +6,7 @@ import { complaint } from './errors.ts'
 import { given } from './given-files.ts'
 import { INSTALLED } from './installed.ts'
 
-/** The options about trust, as given on the command line; `undefined` = not given. */
+/** The command-line options for TLS and the access token. */
 export interface NetworkFlags {
   readonly ca?: string
   readonly cert?: string
@@ -15,7 +15,7 @@ export interface NetworkFlags {
   readonly serverName?: string
 }
 
-/** The trust settings of the connection, in the form of the client library. */
+/** The TLS settings and the access token, in the form that the client library takes. */
 export type NetworkOptions = Pick<ConnectOptions, 'tls' | 'auth'>
 
 /**
@@ -57,8 +57,8 @@ const variables: Readonly<Record<keyof NetworkFlags, string>> = {
 }
 
 /**
- * By its name, so that a command that runs for long has a renewed certificate at its next connection. A pipe can be read only
- * once, and the library reads no other encodings: then it gets the text.
+ * Returns the library's option for a PEM file. It passes the path, so that a long-running command picks up a renewed
+ * certificate. For a pipe, or a file that is not UTF-8, it passes the text.
  */
 function pemOption(part: 'ca' | 'cert' | 'key', file: string): NonNullable<ConnectOptions['tls']> {
   const text = read(`--${part}`, file)
@@ -71,7 +71,7 @@ function read(flag: string, file: string): string {
     try {
       return flag === '--token-file' ? readSecret(file, { mayBeEmpty: true }) : readPem(file)
     } catch (error) {
-      // What tranca init has written for administrators.
+      // The files of `tranca init` are readable only by root, so say that.
       if (isRefusedAs(error, 'notPermitted') && dirname(file) === INSTALLED.config)
         throw complaint('onlyRootReads', { file })
       throw error

@@ -2,20 +2,20 @@ import { userInfo } from 'node:os'
 import { complaint, failed } from './errors.ts'
 import type { Io } from './io.ts'
 
-/** What does not end a member, and does not open a debugger in it. Node's own doing for SIGUSR1 is to open one. */
+/** The signals that must not end a member. For SIGUSR1, Node would otherwise open a debugger. */
 const ignored: readonly NodeJS.Signals[] = ['SIGHUP', 'SIGUSR1', 'SIGUSR2', 'SIGALRM', 'SIGVTALRM', 'SIGIO']
 
-/** A process that must stop is gone after this, whatever its log and its standard error do. */
+/** How long a stopping process may wait for its log and standard error before it exits anyway. */
 const EXIT_MS = 1_000
 
 export interface NodeProcess {
   /** Resolves with the first error that nobody has caught. */
   readonly crashed: Promise<Error>
-  /** The command has ended: nothing that still waits to be written keeps the process. */
+  /** Removes the handlers, and makes the process exit soon, even if output still waits to be written. */
   done(): void
 }
 
-/** The process around a member. Who else heeds one of these signals still does. */
+/** Prepares this process to run a member: stray signals no longer end it, and uncaught errors are reported. */
 export function nodeProcess(io: Io): NodeProcess {
   const heedSignals = io.onSignal(ignored, () => {})
   let report: (error: Error) => void = () => {}
@@ -28,7 +28,7 @@ export function nodeProcess(io: Io): NodeProcess {
     report(error instanceof Error ? error : new Error(String(error)))
   }
   process.on('uncaughtException', uncaught)
-  // Its reader may have stopped reading: words for people must not hold the process.
+  // Make standard error non-blocking, so that a reader that has stopped cannot stall the member.
   unblock(process.stderr)
   return {
     crashed,
@@ -40,7 +40,7 @@ export function nodeProcess(io: Io): NodeProcess {
   }
 }
 
-/** From here on this process is that user, with the group of the same name; of root's rights nothing is left. */
+/** Switches this process to a user and the group of the same name, and gives up all of root's rights. */
 export function becomeUser(name: string): void {
   if (process.getuid?.() !== 0) throw complaint('onlyRootSwitches', { name })
   try {
@@ -55,9 +55,9 @@ export function becomeUser(name: string): void {
   }
 }
 
-/** With the exit code that is set by then. */
+/** Exits after a short delay, with `code` or else with the `process.exitCode` of that moment. */
 function leaveSoon(code: number | undefined): void {
-  // An explicit undefined would mean 0, and systemd leaves a member that ends with 0 where it is.
+  // `process.exit(undefined)` would exit with 0, after which systemd does not restart the member.
   setTimeout(() => process.exit(code ?? process.exitCode), EXIT_MS).unref()
 }
 

@@ -1,6 +1,6 @@
 import { complaint } from './errors.ts'
 
-/** The whole number of an option, within limits; `undefined` if it was not given. */
+/** Parses an option as a whole number from `min` to `max`. Returns undefined if the option was not given. */
 export function wholeNumber(
   flag: string,
   text: string | undefined,

@@ -42,13 +42,13 @@ export class Output {
     return this.form === 'table' && this.#io.stdout.isTTY === true
   }
 
-  /** @param show prints the same data for people */
+  /** Prints `data` as JSON with `-o json`. Otherwise it calls `show`, which prints the same data for people. */
   data(data: unknown, show: () => void): void {
     if (this.form === 'json') this.#io.stdout.write(`${JSON.stringify(data, jsonValue, 2)}\n`)
     else show()
   }
 
-  /** One line of JSON, for streams. */
+  /** Prints `data` as one line of JSON, for commands that stream their output. */
   jsonLine(data: unknown): void {
     this.#io.stdout.write(`${JSON.stringify(data, jsonValue)}\n`)
   }
@@ -98,18 +98,18 @@ export class Output {
     this.warn(key, values)
   }
 
-  /** Says why a list is empty, in place of the words of its table. */
+  /** Says why a list is empty. An empty table then no longer prints its usual message. */
   sayEmpty(key: TextKey, values: TextValues): void {
     this.#isEmptyExplained = true
     this.say(key, values)
   }
 
-  /** Printed in every output format: people must know this. */
+  /** Prints a message on stderr, even with `-o json`. */
   warn(key: TextKey, values?: TextValues): void {
     this.#io.stderr.write(`${foldFor(this.#io.stderr, this.#texts.get(key, values))}\n`)
   }
 
-  /** A word of the cluster, such as a role, in the user's language. */
+  /** Translates a word from the cluster, such as a role. An unknown word is returned unchanged. */
   word(word: string): string {
     return this.#texts.find(`word.${word}`) ?? word
   }

@@ -13,7 +13,7 @@ export function warnOfMore(out: Context['out'], limit: number, total: number): v
   if (total > limit) out.warn('say.more', { limit, total })
 }
 
-/** Says that a list within one answer is cut. */
+/** Warns that the cluster's answer has only a part of a list, such as a lock's holders. */
 export function warnOfCut(
   out: Context['out'],
   { length: shown }: readonly unknown[],

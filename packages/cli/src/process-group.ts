@@ -2,7 +2,7 @@ import { spawnSync } from 'node:child_process'
 import { readdirSync, readFileSync } from 'node:fs'
 import { setTimeout as delay } from 'node:timers/promises'
 
-/** A process that is still there, for people. */
+/** A process that the user's command has left running. */
 export interface Remaining {
   readonly pid: number
   readonly command: string
@@ -10,38 +10,37 @@ export interface Remaining {
 }
 
 const POLL_MS = 10
-/** What was killed by force is gone, or hangs in the system: it is not waited for longer. */
+/** How long to wait after SIGKILL. A process that is still there then hangs in the kernel. */
 const KILLED_WAIT_MS = 400
 const NAME_LENGTH_MAX = 40
 
 /**
- * The processes that a command has become: those of its process group. A process that has left the group
- * (`setsid`, a daemon) can only be found, by a mark in its environment.
+ * The process group of a user's command.
+ * A process that has left the group, such as a daemon, is found by a marker variable in its environment.
  */
 export class ProcessGroup {
   readonly #id: number
 
-  /** @param id of the process that leads the group: it was started as one that leads */
+  /** @param id the process id of the group's leader, which was started with `detached` */
   constructor(id: number) {
     this.#id = id
   }
 
-  /** False if nobody is left. */
+  /** Sends a signal to the process group. Returns false if the group has no process left. */
   signal(signal: NodeJS.Signals | 0): boolean {
     try {
       if (process.platform === 'win32') return signalTree(this.#id, signal)
       process.kill(-this.#id, signal)
       return true
     } catch (error) {
-      // Somebody is there who is not ours to end: another user's.
+      // EPERM means that the group still has a process, which belongs to another user.
       return (error as NodeJS.ErrnoException).code === 'EPERM'
     }
   }
 
   /**
-   * Asks all to end, waits, and ends the rest by force.
-   *
-   * @param mark also the processes with this variable in their environment
+   * Sends SIGTERM to the group, waits for `graceMs`, and then kills the remaining processes.
+   * @param mark if given, processes with this variable in their environment are ended too
    */
   async end(graceMs: number, mark?: string): Promise<void> {
     if (!this.#signalAll('SIGTERM', mark) || (await this.#isGone(graceMs, mark))) return
@@ -60,7 +59,7 @@ export class ProcessGroup {
       try {
         process.kill(pid, signal)
       } catch {
-        // It has ended, or `remaining` will name it.
+        // The process has ended already, or cannot be signaled. In that case, `remaining` reports it.
       }
     }
     return this.signal(signal) || outside.length > 0
@@ -75,19 +74,19 @@ export class ProcessGroup {
     return true
   }
 
-  /** A process that has ended and that nobody has taken note of yet still answers to signals. */
+  /** Returns true while a process is left. It prefers /proc, because a signal also finds zombie processes. */
   #isLiving(mark: string | undefined): boolean {
     return entriesOf('/proc').length === 0 ? this.signal(0) : this.remaining(mark).length > 0
   }
 
-  /** Processes of the group, and those with this variable in their environment, wherever the system tells. */
+  /** Lists the group's processes, and those with `mark` in their environment. Without /proc, the list is empty. */
   remaining(mark?: string): Remaining[] {
     const found: Remaining[] = []
     for (const name of entriesOf('/proc')) {
       const pid = Number(name)
       if (!Number.isInteger(pid) || pid === process.pid) continue
       const stat = read(`/proc/${pid}/stat`)
-      // The name stands in parentheses and may hold anything, also blanks and parentheses.
+      // Skip the process's name, which is in parentheses, and may itself contain spaces and parentheses.
       const [state, , group] = stat.slice(stat.lastIndexOf(')') + 2).split(' ')
       if (state === undefined || state === '' || state === 'Z') continue
       const isMarked = () => mark !== undefined && read(`/proc/${pid}/environ`).split('\0').includes(mark)
@@ -98,7 +97,7 @@ export class ProcessGroup {
   }
 }
 
-/** Windows has no groups and no requests to end: a process and all that it has started are ended by force. */
+/** Kills a process and its descendants on Windows, which has neither process groups nor SIGTERM. */
 function signalTree(id: number, signal: NodeJS.Signals | 0): boolean {
   process.kill(id, 0)
   if (signal !== 0) spawnSync('taskkill', ['/pid', String(id), '/t', '/f'], { windowsHide: true })
@@ -114,12 +113,12 @@ function entriesOf(directory: string): string[] {
   try {
     return readdirSync(directory)
   } catch {
-    // Not a system that tells in this way.
+    // This system has no /proc.
     return []
   }
 }
 
-/** Empty if the process has ended meanwhile, or is not ours to look at. */
+/** Reads a file in /proc. Returns an empty text if its process has ended, or belongs to another user. */
 function read(file: string): string {
   try {
     return readFileSync(file, 'utf8')

@@ -9,12 +9,12 @@ import { version } from './version.ts'
 export type AddCommands = (kit: Kit, program: Command) => void
 
 export interface ProgramOptions {
-  /** What stood after `--`: the command of `lock run`. */
+  /** The arguments after `--`, such as the command that `lock run` runs. */
   readonly afterDashes?: readonly string[]
   readonly texts?: Texts
 }
 
-/** Builds a fresh program: nothing of it is shared with another one. It throws where others would exit. */
+/** Builds a new Commander program that shares no state with others. It throws errors instead of exiting. */
 export function programWith(addCommands: AddCommands, io: Io, options: ProgramOptions): Command {
   const texts = options.texts ?? new Texts('en')
   const kit: Kit = { io, texts, afterDashes: options.afterDashes ?? [] }
@@ -27,7 +27,7 @@ export function programWith(addCommands: AddCommands, io: Io, options: ProgramOp
   program.exitOverride((error) => {
     throw withWayOut(error, texts, program)
   })
-  // What stands after a command's name is that command's: `backup` and `backup show` both take -o.
+  // Options after a subcommand's name belong to that subcommand, because `backup` and `backup show` both take `-o`.
   program.enablePositionalOptions()
   addCommands(kit, program)
   for (const command of everyCommand(program)) acceptLanguage(command)
@@ -35,7 +35,7 @@ export function programWith(addCommands: AddCommands, io: Io, options: ProgramOp
   return program
 }
 
-/** The language was chosen before the program was built; the option may still stand anywhere. */
+/** Lets a subcommand accept `--lang`. Its value was already read, before the program was built. */
 function acceptLanguage(command: Command): void {
   if (command.parent === null) return
   command.addOption(new Option('--lang <language>').choices(languages).hideHelp())

@@ -45,7 +45,7 @@ import type { Io } from './io.ts'
 import { type ProgramOptions, programWith } from './program-frame.ts'
 import { shortenHelp } from './short-help.ts'
 
-/** Builds a fresh program with all commands. It throws where others would exit. */
+/** Builds a new Commander program with all commands. It throws errors instead of exiting. */
 export function createProgram(io: Io, options: ProgramOptions = {}): Command {
   return programWith(addCommands, io, options)
 }

@@ -2,7 +2,10 @@ import { OutcomeUnknownError } from '@tranca/client'
 
 const ATTEMPTS_MAX = 3
 
-/** For what may be asked twice: again when the connection broke before the answer, or after another failure that passes. */
+/**
+ * Sends a request that is safe to repeat, and retries it after an error that `passes` accepts.
+ * By default, that is a connection that broke before the answer.
+ */
 export async function repeated(
   request: () => Promise<unknown>,
   passes: (error: unknown) => boolean = (error) => error instanceof OutcomeUnknownError,

@@ -11,13 +11,12 @@ export interface RulesFile {
   readonly usageDays?: number | undefined
 }
 
-/** The largest list of rules, as `license rules -o json` prints it and PowerShell saves it in UTF-16. */
+/** The size limit of a rules file. It fits the longest output of `license rules -o json`, saved as UTF-16. */
 const SIZE_MAX = 8 * MIB
 
 /**
- * A list of rules, or a map with `rules` and `usageDays`, or what `license rules -o json` printed: then nobody
- * may have changed them since. A rule without product or subject applies to all, so no field may be ignored.
- *
+ * Reads a file of license rules: a list, a map with `rules` and `usageDays`, or the output of `license rules -o json`.
+ * Unknown fields are refused, because a rule with a misspelled product or subject would apply to all.
  * @throws FileError
  */
 export function readRules(file: string): RulesFile {
@@ -34,7 +33,7 @@ const subject = z.strictObject({
   value: z.string().default(''),
 })
 
-/** The kinds of rules, and the field that has the number of each. */
+/** The field that holds the number of each kind of license rule, if it has one. */
 const measures = {
   reserve: 'amount',
   max: 'amount',
@@ -46,7 +45,7 @@ const measures = {
   borrowMax: 'amount',
 } as const satisfies Record<Rule['kind'], 'amount' | 'ms' | undefined>
 
-/** The cluster checks the rest, such as the limits and the form of a network. */
+/** The schema of one license rule. The cluster checks the rest, such as limits and the form of a network. */
 const rule = z
   .strictObject({
     kind: z.enum(Object.keys(measures) as Rule['kind'][]),

@@ -1,7 +1,6 @@
-// Runs the scripts of scripts/bundle-cli.mjs with V8's code cache. It lies in dist/cache, as Python's compiled files lie
-// beside theirs: the first run that may write there makes it. The server packages bring theirs.
-//
-// An `import` of Node's own modules would load all their lazy parts, which takes longer than the rest of this file.
+// Runs the scripts of scripts/bundle-cli.mjs with V8's code cache in dist/cache.
+// The first run that may write there makes the cache, and the server packages include one.
+// Node's modules are not imported here, because an `import` loads all their lazy parts, which slows the start.
 const fs = process.getBuiltinModule('node:fs')
 const { join } = process.getBuiltinModule('node:path')
 const vm = process.getBuiltinModule('node:vm')
@@ -17,10 +16,10 @@ type Wrapper = (
   meta: Pick<ImportMeta, 'url' | 'resolve'>,
 ) => void
 
-/** Each script ends with its hash, which names its cache. */
+/** Returns the hash at the end of a bundled script, which is also the name of its cache file. */
 export const hashOf = (source: string): string => source.slice(-16)
 
-/** Each cache ends with it. V8 does not check the content, and crashes on a damaged one. */
+/** Returns the checksum that ends each cache file. V8 does not check a cache, and crashes on a damaged one. */
 export function sumOf(data: Buffer): Buffer {
   const sum = Buffer.alloc(SUM_SIZE)
   sum.writeUInt32BE(process.getBuiltinModule('node:zlib').crc32(data))
@@ -42,7 +41,7 @@ export function runBundle(entry: string): void {
     }).runInThisContext() as Wrapper
     const module = { exports: {} }
     run(require, module, { url, resolve: (specifier) => import.meta.resolve(specifier) })
-    // Plain values, where the bundler has made getters.
+    // Copy the exports, which turns the bundler's getters into plain values.
     const values = { ...module.exports }
     loaded.set(name, values)
     return values
@@ -62,16 +61,16 @@ function readCache(source: string): Buffer | undefined {
   }
 }
 
-/** The folder gets its name only when all files are on the disk: it is never made a second time. */
+/** Makes the code cache in a temporary folder, and renames that when it is complete, because it is never made again. */
 function makeCache(): void {
   const draft = `${CACHE}.${process.pid}`
   try {
     fs.mkdirSync(draft, { recursive: true })
   } catch {
-    // Without a cache, starts are only slower.
+    // The folder is not writable. The program also works without a cache, and only starts more slowly.
     return
   }
-  // With these options the same scripts give the same bytes, so a package can be built again.
+  // These options make V8's cache the same bytes each time, so that packages are reproducible.
   const args = [
     '--predictable',
     '--random-seed=1',

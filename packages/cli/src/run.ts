@@ -34,8 +34,8 @@ export function run(args: readonly string[], io: Io): Promise<number> {
 }
 
 /**
- * Scripts ask for the status all the time, timers run two commands every minute, and a member keeps all that it loads. So
- * these load no other commands.
+ * Loads the commands that a command line needs.
+ * Frequent or long-running commands load only their own code, which saves start time and memory.
  */
 async function commandsFor([first, second]: readonly string[]): Promise<AddCommands> {
   if (first === 'status') return (await import('./commands/status.ts')).addStatus
@@ -45,10 +45,7 @@ async function commandsFor([first, second]: readonly string[]): Promise<AddComma
   return (await import('./program.ts')).addCommands
 }
 
-/**
- * In an argument that is not UTF-8, the program gets U+FFFD in place of the unreadable bytes. So two different names
- * would become one.
- */
+/** Refuses an argument that is not UTF-8. Its unreadable bytes all become U+FFFD, so two names could become one. */
 function refuseUnreadable(args: readonly string[]): void {
   const unreadable = args.find((arg) => arg.includes('\ufffd'))
   if (unreadable !== undefined) throw complaint('notUtf8', { argument: JSON.stringify(unreadable) })

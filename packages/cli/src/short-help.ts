@@ -4,7 +4,7 @@ import { pathOf } from './misuse.ts'
 import type { TextKey, Texts } from './texts/index.ts'
 
 interface ShortHelp {
-  /** Each key ends with the name of its command. */
+  /** The text keys of the commands in the short help. Each key ends with the name of its command. */
   readonly commands: readonly Extract<TextKey, `brief.${string}`>[]
   readonly examples?: readonly string[]
 }

@@ -60,7 +60,7 @@ function printRows({ io, out, texts }: Context, rows: readonly Row[]): void {
     return
   }
   if (!io.stdout.isTTY) {
-    // Columns would be as wide as the longest list of users.
+    // Do not align the rows as a table, whose columns would be as wide as the longest list of users.
     out.line((['column.when', 'column.what', 'column.by'] as const).map((key) => texts.get(key)).join('  '))
     for (const { when, what, by } of rows) out.line(printable([when, what.join('; '), by || '-'].join('  ')))
     return

@@ -7,14 +7,14 @@ import { styleOf } from './findings.ts'
 import { paragraphFor } from './numbering/wrapped.ts'
 import type { Texts } from './texts/index.ts'
 
-/** The verdict as one line. Clients choose the names in it. It is no plain all-clear above a bad finding. */
+/** Returns the cluster's verdict as one printable line. If all services work despite a bad finding, it says so too. */
 export function verdictText(assessment: Assessment, texts: Texts): string {
   const line = printable(verdictLine(assessment.verdict, styleOf(texts)))
   const caveat = caveatOf(assessment, texts.language)
   return caveat ? `${line} ${caveat}.` : line
 }
 
-/** What follows the verdict in a command that lists no findings, and names no cure itself. */
+/** Returns the lines after the verdict, for a command that lists no findings: the worst one, and a hint at `doctor`. */
 export function worstLines({ verdict, worstFinding }: Assessment, texts: Texts): string[] {
   return [
     ...(worstFinding ? [printable(worstLine(worstFinding, styleOf(texts)))] : []),
@@ -24,13 +24,13 @@ export function worstLines({ verdict, worstFinding }: Assessment, texts: Texts):
 
 export function showVerdict({ io, out, texts }: Context, assessment: Assessment): void {
   const first = verdictText(assessment, texts)
-  // Scripts find the cause of a stop in the first line.
+  // A verdict is wrapped in a pipe only if it has a caveat. Scripts read the cause of a stop from the first line.
   if (caveatOf(assessment, texts.language)) out.raw(paragraphFor(io.stdout, first))
   else out.line(first)
   for (const line of worstLines(assessment, texts)) out.raw(paragraphFor(io.stdout, line))
 }
 
-/** A tenant must not take the trouble of a neighbor for its own. */
+/** Says that the user's rights show only a part of the cluster, such as one tenant's namespaces. */
 export function sayIfLimited({ out }: Context, reports: readonly NodeReport[]): void {
   if (reports.some((report) => report.ok && report.status.rights?.isLimited)) out.say('say.limitedView')
 }

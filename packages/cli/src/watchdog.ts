@@ -1,12 +1,12 @@
 import { type ChildProcess, spawn } from 'node:child_process'
 
 const RENEW_MS = 100
-/** The deadline is passed on so much later, so that a living `lock run` acts first. */
+/** The watchdog's deadline is this much later than the session's, so that a working `lock run` acts first. */
 const SLACK_MS = 250
 
 /**
- * Reads lines of `group untilMs isAsked`. At the end of its input, or at `untilMs`, it ends the group and all marked processes.
- * The mark also finds a command whose group it has not learned yet.
+ * The watchdog's program. It reads lines of `group untilMs isAsked`. When its input ends or `untilMs` passes, it ends
+ * the group and all marked processes. The mark also finds a command whose group it has not learned yet.
  */
 const SCRIPT = `
 const fs = require('node:fs')
@@ -41,12 +41,12 @@ require('node:readline').createInterface({ input: process.stdin }).on('close', s
 })
 `
 
-/** The same clock in all processes of a machine. */
+/** Returns a monotonic time in milliseconds that is the same in all processes of a machine. */
 const now = () => Number(process.hrtime.bigint() / 1_000_000n)
 
 /**
- * A second process that ends a command if this one is killed, or stands still beyond the deadline of its session. Start it before
- * the command. Windows has no groups, and gets none.
+ * A second process that ends the user's command if `lock run` is killed, or stalls until its session expires.
+ * It must start before the command. Windows has no process groups, and so no watchdog.
  */
 export class Watchdog {
   readonly #process: ChildProcess | undefined
@@ -57,7 +57,7 @@ export class Watchdog {
   #untilMs: number
   #isAsked = false
 
-  /** @param mark a variable in the environment of the command */
+  /** @param mark a variable in the command's environment, by which the watchdog finds its processes */
   constructor(mark: string, graceMs: number, remainingMs: () => number) {
     this.#remainingMs = remainingMs
     this.#untilMs = now() + remainingMs() + SLACK_MS
@@ -65,7 +65,7 @@ export class Watchdog {
       this.#process = spawn(process.execPath, ['-e', SCRIPT, mark, String(graceMs)], {
         detached: true,
         stdio: ['pipe', 'ignore', 'ignore'],
-        // With the mark of an outer `lock run`, it would be ended together with this process.
+        // Clear the mark of an outer `lock run`, which would otherwise end the watchdog together with this process.
         env: { ...process.env, NODE_OPTIONS: '', TRANCA_RUN: '' },
       })
       this.#process.on('error', () => undefined).stdin?.on('error', () => undefined)
@@ -74,7 +74,7 @@ export class Watchdog {
     this.#timer = setInterval(() => this.#renew(), RENEW_MS)
   }
 
-  /** Aborted if a renewal came too late: the watchdog may have stopped the command. */
+  /** This signal aborts if the watchdog got a new deadline too late, and may therefore have stopped the command. */
   get overdue(): AbortSignal {
     return this.#overdue.signal
   }
@@ -84,7 +84,7 @@ export class Watchdog {
     this.#renew()
   }
 
-  /** This process sends SIGTERM itself: the command is not to get a second one. */
+  /** Tells the watchdog to send only SIGKILL, because this process sends SIGTERM itself. */
   leaveOnlyForce(): void {
     this.#isAsked = true
     this.#renew()

@@ -29,16 +29,16 @@ import { roleIn } from './votes.ts'
 
 const LICENSE_TIMEOUT_MS = 2_000
 
-/** One member as all nodes together see it. Positions are log indexes. */
+/** One member's row in `tranca status`, merged from all answers. `commit` and `applied` are log indexes. */
 interface MemberRow {
   readonly id: number
   readonly name: string
   readonly client: string
   readonly peer: string
-  /** `leader`, `follower`, `candidate`, `learner`, `waiting`, or `unreachable` if nobody hears it. */
+  /** `leader`, `follower`, `candidate`, `learner`, `waiting`, `slow`, or `unreachable` if no member hears from it. */
   readonly role: string
   readonly vote: string
-  /** As the leader sees it: `probe`, `replicate` or `snapshot`. */
+  /** How the leader sends its log to this member, such as `probe`, `replicate` or `snapshot`. */
   readonly state?: string | undefined
   readonly term?: number | undefined
   readonly commit?: number | undefined
@@ -48,18 +48,18 @@ interface MemberRow {
   readonly witness?: boolean | undefined
   readonly preferred?: boolean | undefined
   readonly drained: boolean
-  /** Wall clock since when, and for how long: 0 = until somebody undrains it. */
+  /** The time at which the member was drained. `drainForMs` is the duration, where 0 means until it is undrained. */
   readonly drainedMs?: number | undefined
   readonly drainForMs?: number | undefined
   readonly uptimeMs?: number | undefined
-  /** Its wall clock less the leader's. */
+  /** How far the member's clock is ahead of the leader's. */
   readonly clockMs?: number | undefined
   readonly version?: string | undefined
-  /** Absent where the license key asks for no hardlock. */
+  /** The state of the member's hardlock. It is absent if the license key requires none. */
   readonly hardlock?: MayLead | undefined
 }
 
-/** One of several ways from a member to another. */
+/** The state of one network path between two members that have several. */
 interface PathRow {
   readonly from: string
   readonly to: string
@@ -73,12 +73,15 @@ type LicenseStatus = ValidityShown & ValidationShown
 
 interface ClusterStatus extends Faults {
   readonly cluster: string
-  /** An emergency key lets every member lead today: `hardlock` of a member says whether it may after midnight. */
+  /**
+   * True while an emergency key lets every member lead.
+   * A member's `hardlock` then says whether it may lead after midnight.
+   */
   readonly isEmergency?: true
   readonly leader?: { readonly id: number; readonly name: string } | undefined
   /** The leader has not answered in time, but the others follow it. */
   readonly isSlow?: true
-  /** The reason for that is a cut line. */
+  /** True if the leader did not answer because a network connection is cut. */
   readonly isBehindCut?: true
   readonly term: number
   readonly commit: number
@@ -96,9 +99,9 @@ interface ClusterStatus extends Faults {
     readonly waiting: number
   }
   readonly members: readonly MemberRow[]
-  /** Empty where members have one address each for the others. */
+  /** The network paths between the members. The list is empty if each member has only one peer address. */
   readonly paths: readonly PathRow[]
-  /** Absent if no key is installed, or no leader to tell. */
+  /** The state of the license key. It is absent if no key is installed, or if no leader has answered. */
   readonly license?: LicenseStatus | undefined
   /** Addresses that did not answer. */
   readonly silent: readonly {
@@ -155,7 +158,7 @@ async function watch(context: Context, admin: Admin, intervalMs: number, stop: A
   const clear = io.stdout.isTTY === true ? '\u001b[H\u001b[2J' : ''
   const assessor = new QuickAssessor(admin)
   while (!stop.aborted) {
-    // A cluster that is away for a while is what someone watches for.
+    // Keep watching while the cluster is unreachable, and show that error in place of the status.
     const status = await look(context, admin, assessor).catch((error: unknown) => {
       if (error instanceof CliError && error.code === 'unreachable') return error
       throw error
@@ -188,7 +191,7 @@ async function look(
   return { ...assessment, ...status, license }
 }
 
-/** A leader that is just going must not keep the rest from being shown. */
+/** Reads the license key's state. Returns undefined if the leader fails to answer, so that the rest is still shown. */
 async function lookAtLicense(admin: Admin): Promise<LicenseStatus | undefined> {
   const request = admin.request({ op: 'key.show' }, { deadlineMs: LICENSE_TIMEOUT_MS })
   const found = await request.catch((error: unknown) => {
@@ -202,7 +205,7 @@ async function lookAtLicense(admin: Admin): Promise<LicenseStatus | undefined> {
   return { ...license, toleranceDays: onlineValidation?.toleranceDays, onlineMs, failure }
 }
 
-/** Joins what the nodes say; the leader of the highest term is right about the others. */
+/** Merges the members' reports into one status. Where they differ, the leader with the highest term counts. */
 export function combine(reports: readonly NodeReport[]): ClusterStatus | undefined {
   const facts = factsOf(reports)
   if (facts === undefined) return undefined
@@ -221,7 +224,7 @@ export function combine(reports: readonly NodeReport[]): ClusterStatus | undefin
     const clock = best.clocks?.find((each) => each.member === member.id)
     return {
       ...row,
-      // Of a member that went away, the last thing heard is old.
+      // Show no clock difference for an unreachable member, because its last measurement is outdated.
       clockMs: row.role === 'unreachable' ? undefined : clock?.aheadMs,
       hardlock: mayLead(
         withoutEmergency(reportOn(member.id, best, cuts)),
@@ -267,7 +270,7 @@ function memberRow(
     vote: member.role,
     state: member.state,
     term: said?.term,
-    // Of a member that does not take part yet, there is nothing to say.
+    // A waiting member has no log yet, so its indexes are left out.
     commit: role === 'waiting' ? undefined : said?.commit,
     applied: role === 'waiting' ? undefined : said?.applied,
     lag: member.lag,
@@ -281,7 +284,7 @@ function memberRow(
   }
 }
 
-/** Of a member that is not there, no path can work. */
+/** Returns the network paths from one member to the others. Paths to members that are down are left out. */
 function pathsFrom({ name: from, members }: NodeStatus, there: ReadonlyMap<number, NodeStatus>): PathRow[] {
   return members
     .filter(({ id, alive }) => alive || there.has(id))
@@ -290,7 +293,7 @@ function pathsFrom({ name: from, members }: NodeStatus, there: ReadonlyMap<numbe
     )
 }
 
-/** Answers, but is no member of the cluster: not added yet, or removed. */
+/** Returns the row of a node that answers, but is not a member: it was not added yet, or was removed. */
 function strangerRow(said: NodeStatus): MemberRow {
   const self = said.members.find((member) => member.id === said.node)
   return {
@@ -310,8 +313,8 @@ function strangerRow(said: NodeStatus): MemberRow {
 }
 
 /**
- * States that say more than a number: it gets the whole ledger, or its answer to that leads to nothing, or its log is, or
- * may be, another history.
+ * The replication states that are shown in place of the lag: the member gets a snapshot, is stuck after one, or has a
+ * log that differs or may differ from the leader's.
  */
 const tellingStates: ReadonlySet<string> = new Set(['snapshot', 'stuck', 'forked', 'doubted'])
 
@@ -364,14 +367,14 @@ function show(context: Context, status: JudgedStatus): void {
   })
 }
 
-/** To the second: what is less is mostly the way of the message. */
+/** Formats a clock difference. Less than a second is shown as "ok", because that is mostly network delay. */
 function clockText(aheadMs: number): string {
   const distanceMs = Math.abs(aheadMs)
   if (distanceMs < 1_000) return 'ok'
   return `${aheadMs < 0 ? '-' : '+'}${formatDuration(distanceMs)}`
 }
 
-/** A process that is not there is in the table. Why one that is there does not answer is what somebody must know. */
+/** Says why an address that accepts connections has not answered. Members that are simply down show in the table. */
 function saySilent({ out, texts }: Context, { silent }: ClusterStatus): void {
   for (const { address, problem } of silent) {
     if (problem.code !== 'silence.nobodyThere')
@@ -379,7 +382,7 @@ function saySilent({ out, texts }: Context, { silent }: ClusterStatus): void {
   }
 }
 
-/** Nobody notices a cable that is out while another works: here somebody may. */
+/** Prints the broken network paths between members, which would go unnoticed while another path works. */
 function sayPaths({ out, texts }: Context, { paths }: ClusterStatus): void {
   if (paths.length === 0) return
   const broken = paths.filter(({ works }) => !works)
@@ -404,13 +407,13 @@ export function votesLine(
   return texts.get(spare === 1 ? 'say.votesOne' : 'say.votesMany', { there, all, spare })
 }
 
-/** Nothing, unless the cluster waits for a member before it uses what the newer version can do. */
+/** Names the members that keep the cluster from raising its feature level after an upgrade, if there are any. */
 function sayUpgrade({ out, texts }: Context, { older, unheard }: UpgradeState): void {
   if (older.length > 0) out.text(texts.get('say.older', { names: older.join(', ') }))
   if (unheard.length > 0) out.text(texts.get('say.unheard', { names: unheard.join(', ') }))
 }
 
-/** Of a member that is not there, the table says enough. */
+/** Says which members may not lead for lack of a hardlock, and why. Unreachable members show only in the table. */
 function sayHardlocks({ out, texts }: Context, { members, isEmergency }: ClusterStatus): void {
   if (isEmergency) {
     const names = members.flatMap(({ name, hardlock }) => (hardlock?.may ? [name] : [])).join(', ')
@@ -425,7 +428,7 @@ function sayHardlocks({ out, texts }: Context, { members, isEmergency }: Cluster
   }
 }
 
-/** One that is forgotten in that state leaves one machine less that leads. */
+/** Prints a reminder that a member is drained, because a forgotten drain leaves one machine fewer that can lead. */
 function sayDrained({ out, texts }: Context, { name, drainedMs = 0, drainForMs = 0 }: MemberRow): void {
   const since = formatMoment(drainedMs)
   const key = drainForMs === 0 ? 'say.drainedSince' : 'say.drainedUntil'

@@ -4,14 +4,14 @@ import { formatDuration } from '../durations.ts'
 import { unknownMember } from '../errors.ts'
 import { type MayLead, mayLead, mayLeadText } from '../may-lead.ts'
 
-/** A member that lacks more would be waited for. */
+/** The most log entries that a member may be behind, and still count as ready to take over the leadership. */
 const LAG_MAX = 1_000
 const CLOCK_MS_MAX = 1_000
 
 interface Successor {
   readonly id: number
   readonly name: string
-  /** Undefined: it could take over now. */
+  /** The reason why the member cannot take over the leadership now, or undefined if it can. */
   readonly obstacle?:
     | 'leads'
     | 'unreachable'
@@ -29,7 +29,7 @@ interface Successor {
   readonly hardlock?: MayLead | undefined
 }
 
-/** Who could take over now, and what stands in the way of the others. Nothing is changed. */
+/** Prints which members could become the leader now, and why the others cannot. Returns true if any could. */
 export function showSuccessors(context: Context, reports: readonly NodeReport[], wanted?: string): boolean {
   const { out } = context
   const answered = reports.flatMap((report) => (report.ok ? [report.status] : []))
@@ -66,7 +66,10 @@ export function showSuccessors(context: Context, reports: readonly NodeReport[],
   return ready.length > 0
 }
 
-/** Why a member could not take over now; undefined: it could, leads already, or nobody can tell. */
+/**
+ * Returns why a member could not become the leader now.
+ * Undefined means that it could, that it leads already, or that this is unknown.
+ */
 export function obstacleOf(reports: readonly NodeReport[], id: number): Successor['obstacle'] {
   const answered = reports.flatMap((report) => (report.ok ? [report.status] : []))
   const leader = answered.find((status) => status.role === 'leader')

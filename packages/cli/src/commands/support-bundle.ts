@@ -30,7 +30,7 @@ export function addSupportBundle(kit: Kit, program: Command): void {
       const moment = new Date(nowMs).toISOString().slice(0, 16).replace(/[-:]/g, '')
       const file = resolve(options.out ?? `tranca-support-${moment}.tar.gz`)
       if (existsSync(file)) throw complaint('notNewFile', { file })
-      // A cluster that does not answer is a reason to write one.
+      // Write the support bundle even if the cluster does not answer, because it is needed most then.
       const ofCluster = await context
         .withAdmin((admin) => partsOfCluster(admin, nowMs, context.texts))
         .catch((error: unknown): Parts => ({ 'doctor.txt': String(error) }))

@@ -8,7 +8,7 @@ import { ofToken, tryToRecord } from '../credentials.ts'
 import { mustBeNew } from '../given-files.ts'
 import { chosenRole } from './role-option.ts'
 
-/** As many bits as the hash: nobody can guess the token, so a slow hash would protect nothing. */
+/** The random bytes of an access token. Nobody can guess that many, so a fast hash is enough to store it. */
 const TOKEN_SIZE = 32
 
 export function addToken(kit: Kit, program: Command): void {

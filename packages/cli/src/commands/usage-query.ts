@@ -5,7 +5,7 @@ import { complaint } from '../errors.ts'
 import { collectFor } from '../lists.ts'
 import { parseEnd, parseMoment } from '../moments.ts'
 
-// The period and the part of the use that `license usage`, `top` and `report` show.
+// This file reads the license usage for `license usage`, `license top` and `license report`.
 
 const HOUR_MS = 3_600_000
 
@@ -22,13 +22,13 @@ export type Usage = ResultOf<'license.usage'> & {
   readonly total: number
 }
 
-/** Usage is stored in whole hours: the hour in which the period begins is included. */
+/** Builds the usage query from the options. Usage is stored by the hour, so the start is rounded down to one. */
 export function queryOf({ io, out }: Context, options: QueryOptions, by: UsageQuery['by']): UsageQuery {
   const { from = '24h', to, homologation } = options
   const nowMs = io.now()
   const fromMs = Math.max(0, Math.floor(parseMoment('--from', from, nowMs) / HOUR_MS) * HOUR_MS)
   const toMs = to === undefined ? Math.ceil(nowMs) + 1 : parseMoment('--to', to, nowMs)
-  // Scripts write `--from 2026-11-01 --to 2026-12-01` for November, so this day cannot include itself.
+  // A date in `--to` is not included, so that `--from 2026-11-01 --to 2026-12-01` means November. Say so.
   if (to !== undefined && parseEnd('--to', to, nowMs) > toMs) out.say('say.endsBeforeDay', { to })
   if (toMs <= fromMs) throw complaint('toBeforeFrom')
   return { fromMs, toMs, by, part: homologation ? 'homologation' : 'counted' }
@@ -45,7 +45,7 @@ export async function readUsage(
   return { ...last, rows, total }
 }
 
-/** The use in homologation that `shown` leaves out, if there is any. */
+/** Reads the license usage of homologation installations, if `shown` leaves it out and there is any. */
 export async function readHomologation(
   context: Context,
   query: UsageQuery,
@@ -63,14 +63,14 @@ export function sayPart({ out, texts }: Context, { installations }: Usage): void
     out.line(texts.get('say.homologationApart'))
 }
 
-/** The sentence that says from when the cluster has data. */
+/** Returns the sentence that says since when the cluster has usage data. */
 export function coverageOf({ texts }: Context, { dataFromMs }: Usage): string {
   return dataFromMs === undefined
     ? texts.get('say.usageNone')
     : texts.get('say.usageFrom', { from: formatMoment(dataFromMs) })
 }
 
-/** An export has no place for that sentence, so it goes to stderr if the period is not covered. */
+/** Warns on stderr if the usage data does not cover the whole period, because an export has no place to say so. */
 export function warnOfCoverage({ out }: Context, { fromMs }: UsageQuery, { dataFromMs }: Usage): void {
   if (dataFromMs === undefined) out.warn('say.usageNone')
   else if (dataFromMs > fromMs) out.warn('say.usageFrom', { from: formatMoment(dataFromMs) })

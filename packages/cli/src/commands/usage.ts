@@ -9,7 +9,7 @@ const DAY_MS = 86_400_000
 const HOUR_MS = 3_600_000
 const DAYS_MAX = 31
 
-/** `tranca usage`: what the vendor gets to know. */
+/** Adds `tranca usage`, which shows and sends the usage report that the vendor gets. */
 export function addUsage(kit: Kit, program: Command): void {
   const parent = group(kit, program, 'usage', 'help.usage')
   leaf(
@@ -53,7 +53,7 @@ export function addUsage(kit: Kit, program: Command): void {
 
 async function preview(context: Context): Promise<void> {
   const { file } = await context.ask({ op: 'activation.request', sendUsage: true })
-  // Nothing is added or left out: these are the bytes.
+  // Print exactly the bytes that the vendor would get.
   context.out.raw(file)
 }
 

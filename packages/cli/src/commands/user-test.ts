@@ -12,7 +12,10 @@ import { INSTALLED } from '../installed.ts'
 
 const INSTALLED_FILE = INSTALLED.node
 
-/** `user test`: asks the directory of a configuration, without a running member and without anybody's password. */
+/**
+ * Adds `user test`, which checks the LDAP directory of a configuration.
+ * It needs no running member and no user's password.
+ */
 export function addUserTest(kit: Kit, user: Command): void {
   leaf(
     kit,
@@ -81,7 +84,10 @@ async function lookUp(directory: Directory, typed: string): Promise<Person> {
   return { result, name: DIRECTORY_PREFIX + found.name, dn, role }
 }
 
-/** Root reads every file, but the node runs as the owner of its data. */
+/**
+ * Returns a trouble if the member's user cannot read the LDAP password file or CA file.
+ * Root, who runs this check, can read them, and would not notice.
+ */
 function foreignFile({ data, http }: Config): Omit<ServerStatus, 'url'> | undefined {
   const statOf = (path: string | undefined) => path && statSync(path, { throwIfNoEntry: false })
   const owner = process.getuid?.() === 0 && statOf(data)

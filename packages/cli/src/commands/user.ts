@@ -8,7 +8,7 @@ import { newHash } from '../new-password.ts'
 import { wrongRole } from './role-option.ts'
 import { addUserTest } from './user-test.ts'
 
-/** People who sign in to the web pages with a name and a password. */
+/** Adds `tranca user`, which manages the people who sign in to the monitor with a name and a password. */
 export function addUser(kit: Kit, program: Command): void {
   const user = group(kit, program, 'user', 'help.user')
   leaf(
@@ -125,7 +125,7 @@ export function addUser(kit: Kit, program: Command): void {
   addUserTest(kit, user)
 }
 
-/** Asked before and after a password is typed: a colleague may change the user meanwhile. */
+/** Returns the role of a monitor user, or undefined if there is no such user. */
 async function roleOf(context: Context, name: string) {
   const { users } = await context.ask({ op: 'user.list' })
   return users.find((one) => one.name === name)?.role

@@ -6,18 +6,18 @@ import { sayUpcoming } from './key-schedule.ts'
 
 const DAY_MS = 86_400_000
 
-/** What a line needs of the validity of the key. */
+/** The fields of a license key's validity that `sayValidity` prints. */
 export type ValidityShown = Pick<
   ResultOf<'license.validity'>,
   'state' | 'reason' | 'endMs' | 'validUntil' | 'customer' | 'serial' | 'upcoming'
 >
 
-/** The line above every license table: the end of the key is always visible. */
+/** Prints the license key's state and end. This line stands above every license table. */
 export function sayValidity(context: Context, validity: ValidityShown): void {
   const { out, texts } = context
   const { state, reason, endMs, validUntil, customer, serial } = validity
   const key: TextKey = serial === 0 ? 'say.unlicensed' : 'say.validity'
-  // The reason for an emergency is its day. It has another end than the license that is not in force.
+  // In an emergency, `reason` holds the emergency key's day. That day is shown as the end, not the license's.
   const isEmergency = state === 'emergency'
   const why = reason === '' || isEmergency ? '' : ` (${texts.find(`word.${reason}`) ?? reason})`
   const until = endOfDay(isEmergency ? reason : validUntil, endMs)
@@ -25,7 +25,7 @@ export function sayValidity(context: Context, validity: ValidityShown): void {
   sayUpcoming(context, validity)
 }
 
-/** A key ends at midnight in its own time zone, which may not be the reader's. */
+/** Formats the end of a license key as 24:00 with the key's UTC offset, which may differ from the reader's. */
 function endOfDay(day: string, endMs: number): string {
   const offset = Math.round((Date.parse(day) + DAY_MS - endMs) / 60_000)
   if (!(Math.abs(offset) < 24 * 60)) return day
@@ -37,7 +37,7 @@ function endOfDay(day: string, endMs: number): string {
 export interface ValidationShown {
   readonly onlineMs?: number | undefined
   readonly failure?: ResultOf<'license.validity'>['failure'] | undefined
-  /** Absent: the key needs no online validation. The cluster may ask for it all the same. */
+  /** How many days the cluster may go without an online validation. It is absent if the key requires none. */
   readonly toleranceDays?: number | undefined
 }
 

@@ -47,7 +47,7 @@ export function addVerify(kit: Kit, program: Command): void {
   )
 }
 
-/** `log.lastIndex: 42` and so on: one line a fact. */
+/** Flattens a nested object into pairs of a path and a value, such as `log.lastIndex` and `42`. */
 function flat(summary: object, above = ''): [string, string][] {
   return Object.entries(summary).flatMap(([name, value]: [string, unknown]): [string, string][] => {
     if (value === undefined) return []

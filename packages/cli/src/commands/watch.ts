@@ -38,7 +38,7 @@ export function addWatch(kit: Kit, program: Command): void {
       const quiet = io.onSignal(['SIGINT', 'SIGTERM'], () => stop.abort())
       try {
         await context.withAdmin(async (admin) => {
-          // Proves that someone leads, with the usual deadline: a watch itself waits for as long as it takes.
+          // Check first that the cluster has a leader, because the watch itself would wait without a timeout.
           await admin.request({ op: 'member.list' })
           const events = admin.watch({
             namespace,

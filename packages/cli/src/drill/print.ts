@@ -14,8 +14,8 @@ import { paragraphFor } from '../numbering/wrapped.ts'
 import type { TextKey, TextValues } from '../texts/index.ts'
 
 /**
- * Prints the report of `tranca drill`, the failover test, for people. The report ends with the verdict, and with the
- * counts of numbers, locks and licenses that the cluster has lost or given out twice.
+ * Prints the report of `tranca drill` for people. It ends with the verdict, and with the counts of numbers, locks and
+ * licenses that the cluster has lost or given out twice.
  */
 export function printReport({ io, out, texts }: Context, report: DrillReport): void {
   const { language } = texts

@@ -72,9 +72,8 @@ async function reportOf(context: Context, { command, ...settings }: DrillSetting
 }
 
 /**
- * Converts a refusal to start `tranca drill` (the failover test) into a `DRILL_NOT_BEGUN` error, and returns any other
- * error unchanged. The new error has the exit code `undecided`, because scripts read the usual code, `refused`, as "the
- * cluster has failed the test".
+ * Converts a refusal to start the drill into a `DRILL_NOT_BEGUN` error, and returns any other error unchanged.
+ * The new error has the exit code `undecided`, because scripts read `refused` as "the cluster has failed the test".
  */
 function notBegun({ texts }: Context, error: unknown): unknown {
   if (error instanceof DrillRefusedError) {

@@ -4,13 +4,13 @@ import type { Config } from '@tranca/node'
 import { gatewayCredentials, logFor, PROBE_NAME } from '@tranca/node/for-gateway'
 import type { Evaluator } from '@tranca/node/internal/evaluator'
 
-/** Evaluates the findings with the credentials of this member. */
+/** Returns a function that computes the cluster's health findings, using this member's credentials. */
 export function evaluatorFor(config: Config): Evaluator['run'] {
-  // The member itself logs what happens to its certificates.
+  // Log only errors here, because the member itself already logs changes of its certificates.
   const credentials = gatewayCredentials(config, logFor({ ...config, log: { level: 'error' } }, 'findings'))
   return async (request) => {
     const tls = credentials?.cluster
-    // `access.rights` may limit every other role.
+    // Act in the role `admin`, because `access.rights` may limit what every other role sees.
     const access =
       request.token === undefined
         ? { tls, behalf: { name: PROBE_NAME, role: 'admin' } as const }

@@ -2,7 +2,7 @@ import { Worker } from 'node:worker_threads'
 import type { Config } from '@tranca/node'
 import type { EvaluationRequest, Evaluator, FindingRound } from '@tranca/node/internal/evaluator'
 
-/** The young generation would otherwise grow as large as the member's own. */
+/** Limits the evaluation thread's young heap generation, which would otherwise grow as large as the member's. */
 const resourceLimits = { maxYoungGenerationSizeMb: 4 }
 
 /** Evaluates a member's findings in a thread, so that neither the rules nor their failure can stall the member. */

@@ -1,16 +1,15 @@
 import { isFree } from '@tranca/dev-cluster'
 import { GatewayThread } from './gateway-thread.ts'
 
-/** Where a development cluster's gateway listens; if another program is there, at any free port. */
+/** The port of a development cluster's gateway. If it is taken, any free port is used. */
 const USUAL_PORT = 8080
-/** Standard output belongs to what `tranca dev` tells. */
+/** The gateway logs to this file descriptor, because standard output is for the result of `tranca dev`. */
 const STDERR = 2
 
 /**
- * A gateway on loopback beside the members of a development cluster: it stays when a member is killed.
- *
- * @param configFile of a member, whose certificate it uses
- * @param port 0: any free one. Default: the usual one, if it is free.
+ * Starts a gateway on loopback for a development cluster. It runs in this process, so it survives a killed member.
+ * @param configFile the configuration of a member, whose certificate the gateway uses
+ * @param port 0 means any free port. The default is the usual port, if that is free.
  */
 export async function startDevGateway(
   configFile: string,
@@ -29,6 +28,6 @@ export async function startDevGateway(
     }
   }
   if (port !== undefined) return open(port)
-  // A thread that fails has loaded the whole gateway first: that takes seconds on a slow machine.
+  // Test the port first, because a thread needs seconds to load the gateway before it can fail to listen.
   return (await isFree(USUAL_PORT)) ? open(USUAL_PORT).catch(() => open(0)) : open(0)
 }

@@ -2,22 +2,22 @@ import { Worker } from 'node:worker_threads'
 import type { Config } from '@tranca/node'
 import type { GatewayRefusal } from '@tranca/node/for-gateway'
 
-/** Pause before a gateway that ended by itself is started again: doubled each time, up to the longest. */
+/** The first pause before a failed gateway thread is started again. It doubles with each failure. */
 const PAUSE_MIN_MS = 100
 const PAUSE_MAX_MS = 10_000
-/** A gateway gives open requests 2 s. After this time its thread is ended, whatever still holds it. */
+/** The time after which a closing gateway's thread is terminated. The gateway gives open requests 2 seconds. */
 const CLOSE_MS = 4_000
 
 /**
- * Runs a gateway in a thread of this process, so that its work takes no turn of another event loop. If it ends by itself, or
- * cannot listen yet, a new one is started: a node does its work without it.
+ * Runs a gateway in a separate thread, so that its work never delays the member's event loop.
+ * A gateway that fails or cannot listen is started again, and the member works without it meanwhile.
  */
 export class GatewayThread {
-  /** The first address at which it listened; fails with the first error before that. */
+  /** Resolves with the gateway's URL when it first listens, or rejects if it fails before that. */
   readonly started: Promise<string>
-  /** Hears of callers whose certificates the gateway has refused. */
+  /** Called when the gateway has refused a caller's certificate. */
   onRefused: ((refusal: GatewayRefusal) => void) | undefined
-  /** What it has last found out about the company's directory. */
+  /** The latest state of the company's LDAP servers that the gateway has reported. */
   directoryServers: readonly object[] | undefined
   readonly #config: Config
   readonly #logFd: number
@@ -27,8 +27,8 @@ export class GatewayThread {
   #isClosing = false
 
   /**
-   * @param config with `listen.http`
-   * @param logFd where its log goes: standard output, as a node's
+   * @param config a configuration with `listen.http`
+   * @param logFd the file descriptor for the gateway's log. The default is standard output, as for a member.
    */
   constructor(config: Config, logFd = 1) {
     this.#config = config
@@ -39,7 +39,7 @@ export class GatewayThread {
       worker.on('message', ({ url }: { url?: string }) => url !== undefined && resolve(url))
       worker.once('error', reject)
     })
-    // Whoever starts a node does not wait for it: the thread has logged the reason.
+    // Callers need not await `started`, because the thread logs its own failure.
     this.started.catch(() => {})
   }
 

@@ -5,13 +5,13 @@ import type { Config } from '@tranca/node'
 import { clientAddresses, gatewayCredentials, logFor } from '@tranca/node/for-gateway'
 import { readPem } from '@tranca/tool/saved-file'
 
-// What runs in a gateway's thread: see GatewayThread.
+// This module runs in the thread of `GatewayThread`.
 
 const { config, logFd } = workerData as { readonly config: Config; readonly logFd: number }
 const logger = logFor(config, 'gateway', logFd)
 
 async function open() {
-  // Loaded here, so that the log also names a module that this machine cannot load.
+  // Import the gateway here, so that a failure to load it is logged too.
   const { openGateway } = await import('@tranca/gateway')
   const { monitorOptions, monitorSites, people } = await import('@tranca/monitor')
   const credentials = gatewayCredentials(config, logger, (refusal) => parentPort!.postMessage({ refusal }))
@@ -50,7 +50,7 @@ async function peopleOf({ http: { directory: settings } }: Config): Promise<Peop
   return peopleWith(directory, settings.passwordHelp)
 }
 
-/** As in the client libraries, `TRANCA_EMERGENCY` says where today's emergency key would be. */
+/** Returns the gateway's options for emergency mode, if `TRANCA_EMERGENCY` names the emergency key's path. */
 function emergencyOf({ license }: Config): GatewayOptions['emergency'] {
   const file = process.env.TRANCA_EMERGENCY
   if (file === undefined || file === '' || license === undefined) return undefined
@@ -78,5 +78,5 @@ async function serve(): Promise<void> {
   parentPort!.postMessage({ url: gateway.url })
 }
 
-// A failure ends the thread as an unhandled rejection. The bundle is a script, which cannot await here.
+// The bundle cannot use top-level await. A failure ends the thread as an unhandled rejection.
 void serve()

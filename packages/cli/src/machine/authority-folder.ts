@@ -8,22 +8,22 @@ import { readGiven } from '../given-files.ts'
 export const AUTHORITY_DAYS = 3_650
 export const DAYS = 730
 
-/** The authority as each member keeps it, with its private key. It is plain JSON, and a secret. */
+/** The cluster's certificate authority with its private key, as each member stores it in a secret JSON file. */
 export interface KeptAuthority {
   readonly version: 1
   readonly current: CertifiedKey
-  /** During a change: the authority that follows. It signs the certificates of clients from the start. */
+  /** The new authority, during a change of authority. It signs client certificates from the start of the change. */
   readonly next?: CertifiedKey
-  /** During a change: members show certificates of `next`. */
+  /** True once the members use certificates of the new authority, `next`. */
   readonly isSwitched?: boolean
-  /** At the member that began the change: the key of `next`, encrypted for each member. */
+  /** The private key of `next`, encrypted for each member. Only the member that began the change has these. */
   readonly offers?: readonly string[]
 }
 
-// The certificate library is large, so only the commands that create certificates load it.
+// Imports the certificate library on demand, because it is large and few commands need it.
 export const authorityRoom = () => import('@tranca/certificates/authority')
 
-/** The authority that signs new certificates in a folder made by `tranca cert init`, `tranca init` or `tranca join`. */
+/** Opens the certificate authority in a folder that `tranca cert init`, `tranca init` or `tranca join` has made. */
 export async function openAuthority(folder: string): Promise<Authority> {
   const { Authority } = await authorityRoom()
   const kept = keptIn(folder)
@@ -34,7 +34,7 @@ export async function openAuthority(folder: string): Promise<Authority> {
   return Authority.open({ cert: readGiven(folder, cert), key: readGiven(folder, key) })
 }
 
-/** The authority of a new cluster. Nothing is written. */
+/** Creates the certificate authority of a new cluster, in memory only. */
 export async function newKeptAuthority(
   cluster: string,
   nowMs: number,
@@ -46,22 +46,21 @@ export async function newKeptAuthority(
 
 export const permitOption = ['--permit <list>', 'option.permit'] as const
 
-/** The items of `--permit`. They are checked when the authority is made. */
+/** Splits the value of `--permit` into its hosts and networks. They are checked when the authority is created. */
 export function permitOf({ permit = '' }: { readonly permit?: string | undefined }): string[] {
   return permit.split(/[\s,]+/).filter((item) => item !== '')
 }
 
-/** During a change, both authorities must permit them. @throws HostNotPermittedError */
+/** Throws `HostNotPermittedError` unless the authority, and during a change also the new one, permits the hosts. */
 export async function mustPermit({ current, next }: KeptAuthority, hosts: readonly string[]): Promise<void> {
   const room = await authorityRoom()
   for (const pair of [current, next]) if (pair !== undefined) room.mustPermit(pair.cert, hosts)
 }
 
 /**
- * For a restore at other addresses, which cannot wait for a change of authority. The keys stay, and so do the
- * certificates of clients.
- *
- * @returns `kept` itself if it permits the hosts
+ * Extends the authority to further hosts, for a restore at other addresses.
+ * Its keys stay the same, so the certificates of clients stay valid.
+ * @returns `kept` itself if it permits the hosts already
  */
 export async function widened(kept: KeptAuthority, hosts: readonly string[]): Promise<KeptAuthority> {
   const { widenAuthority } = await authorityRoom()
@@ -70,10 +69,7 @@ export async function widened(kept: KeptAuthority, hosts: readonly string[]): Pr
   return current === kept.current && next === kept.next ? kept : { ...kept, current, ...(next && { next }) }
 }
 
-/**
- * @param config the folder of the member's configuration
- * @returns undefined if this member does not keep the authority
- */
+/** Reads the authority that a member keeps in its configuration folder. Returns undefined if it keeps none. */
 export function readKeptAuthority(config: string): KeptAuthority | undefined {
   return keptIn(memberFiles(config).certs)
 }
@@ -120,7 +116,7 @@ function keptIn(folder: string): KeptAuthority | undefined {
   try {
     return checked(JSON.parse(text), file)
   } catch {
-    // The cause is left out: it may quote the key.
+    // The parser's error is dropped, because it may quote the private key.
     throw damaged(file)
   }
 }

@@ -24,16 +24,13 @@ import type { Machine } from './plan.ts'
 import { mustHaveService } from './service.ts'
 
 const MIB = 1024 * 1024
-/** A clock without a battery starts long before. Certificates of that time would have ended when it is corrected. */
+/** An earlier time means that the machine's clock is not set. Certificates made then would expire once it is. */
 const EARLIEST_MS = Date.UTC(2025, 0)
 const USB_DEVICES = '/sys/bus/usb/devices'
 const MOUNTS = '/proc/self/mounts'
 const YUBICO = '1050'
 
-/**
- * @param advice what helps with this command
- * @throws CliError `USAGE` if this machine is a member already
- */
+/** Throws a usage error if this machine is a member already. `advice` is added to its message. */
 export function mustBeBare({ texts }: Context, folder: string, advice?: TextKey): void {
   const file = join(folder, 'node.yml')
   if (!existsSync(file)) return
@@ -46,10 +43,9 @@ export function hasData(directory: string): boolean {
 }
 
 /**
- * Finds what would keep the member from running on this machine. It changes nothing.
- *
- * @param options.invites it will open the port for machines that join
- * @param options.isFirst no member can have the virtual address yet
+ * Throws if anything would keep the member from running on this machine. It changes nothing.
+ * @param options.invites true if the member will open the port for joining machines
+ * @param options.isFirst true for the first member, so that no machine may have the virtual address yet
  */
 export async function checkMachine(
   context: Context,
@@ -60,11 +56,11 @@ export async function checkMachine(
   const { config, folder } = machine
   if (io.now() < EARLIEST_MS) throw usage(texts.get('say.clockInPast', { now: formatMoment(io.now()) }))
   mustHaveRoom(context, folder, MIB)
-  // Four segments of the log, and the ledger. An interrupted run has taken its room already.
+  // A new data directory needs room for four log segments and the ledger. An existing one has that room already.
   mustHaveRoom(context, config.data, hasData(config.data) ? 0 : 5 * config.storage.segmentSize)
   if (config.backup.directory !== undefined) mustHaveRoom(context, config.backup.directory, 0)
   await mustHaveService(context, machine)
-  // Another folder is a trial.
+  // Only the installed member's data must be on a lasting disk. A member in another folder is a trial.
   if (folder === INSTALLED.config) {
     mustLast(context, config.data)
     warnIfInMemory(context, config.data)
@@ -74,7 +70,7 @@ export async function checkMachine(
   await mustReadDongles(context)
 }
 
-/** The folder, or the nearest one above it that exists. */
+/** Returns the folder if it exists, and otherwise its nearest ancestor that does. */
 function existingPartOf(folder: string): string {
   let path = folder
   while (!existsSync(path) && dirname(path) !== path) path = dirname(path)
@@ -86,13 +82,13 @@ function isMounted(folder: string, test: (path: string, mounts: string) => boole
   return test(realpathSync(existingPartOf(folder)), readFileSync(MOUNTS, 'utf8'))
 }
 
-/** A container loses everything outside its volumes when it is replaced. */
+/** Refuses a data folder outside the container's volumes, which would be lost when the container is replaced. */
 export function mustLast({ io, texts }: Context, folder: string): void {
   if (containerFiles(io.env) !== undefined && isMounted(folder, isOnVolume) === false)
     throw usage(texts.get('container.dataOutside', { folder, volume: INSTALLED.data }))
 }
 
-/** All members get the same folder, so one power cut would take the data of all. */
+/** Warns of a data folder in RAM. All members use the same path, so one power cut would erase all their data. */
 export function warnIfInMemory({ out }: Context, folder: string): void {
   if (isMounted(folder, isInMemory) === true) out.warn('say.dataInMemory', { folder })
 }
@@ -107,7 +103,7 @@ function mustHaveRoom({ texts }: Context, folder: string, bytes: number): void {
   throw usage(texts.get('say.noRoom', { folder, free, needed }))
 }
 
-/** Finds a command that was run on the wrong machine, and ports that another program has. */
+/** Checks that this machine can listen at the member's addresses. That reveals a wrong machine, or a port in use. */
 async function mustListen({ texts }: Context, { config, self }: Machine, invites: boolean): Promise<void> {
   const { listenAddresses } = await import('@tranca/node')
   const { admin, client, http, peer } = listenAddresses(config)
@@ -142,7 +138,7 @@ async function mustTakeAddress({ io, texts }: Context, config: Config, isFirst: 
   }
 }
 
-/** Without its library a dongle is not found, and the member would become a witness unnoticed. */
+/** Throws if a USB dongle is plugged in but its library is missing. The member would silently become a witness. */
 async function mustReadDongles({ texts }: Context): Promise<void> {
   const vendors = existsSync(USB_DEVICES)
     ? readdirSync(USB_DEVICES).map((name) => join(USB_DEVICES, name, 'idVendor'))

@@ -41,7 +41,7 @@ export async function writeClient(
   writeWhole(kept, pair.cert, 0o644)
 }
 
-/** The certificate in a client's folder, in the form in which the cluster records it. */
+/** Reads the certificate in a client's folder, in the form in which the cluster records it. */
 export async function credentialOf({
   folder,
   name,

@@ -11,11 +11,11 @@ import { readGiven } from '../given-files.ts'
 import { type KeptAuthority, readKeptAuthority } from './authority-folder.ts'
 import { listenerOf } from './configuration.ts'
 
-// What all members of a cluster have in common. A join carries it to a new machine, and the recovery file keeps it.
+// This file reads the settings that all members share. A joining machine and the recovery file get a copy of them.
 
 /**
- * The files that node.yml may name, by their names on a new machine. The names are fixed, so neither another machine nor
- * a recovery file decides where something is written.
+ * The files that node.yml may refer to, under the fixed names that they get on a new machine.
+ * So neither another machine nor a recovery file can choose the path that is written.
  */
 export const nodeFiles = {
   'vendor-public.pem': { field: ['license', 'vendorPublicKey'], isSecret: false },
@@ -34,20 +34,20 @@ export const ALARM_CA_FILE = 'alarm-ca.pem'
 export const templateSchema = z.object({
   /** The text of a member's node.yml, without its hardlocks. */
   configuration: z.string(),
-  /** That member's host: a new member listens at its own instead. */
+  /** The host of the member from which the configuration was copied. A new member replaces it with its own. */
   host: z.string(),
 })
 
 export const secretsSchema = z.object({
   authority: z.custom<KeptAuthority>((value) => typeof value === 'object' && value !== null),
-  /** Texts by name: those of `nodeFiles`, and the settings of alarms. */
+  /** The content of each file by its name: the files of `nodeFiles`, and the alarm settings. */
   files: z.record(z.string(), z.string()),
 })
 
 export type Template = z.infer<typeof templateSchema>
 export type Secrets = z.infer<typeof secretsSchema>
 
-/** The authority that a member keeps, or the one that `tranca init` without `--start` left there. */
+/** Reads the authority that a member keeps, or the one that `tranca init` without `--start` has left in the folder. */
 export function authorityOf(folder: string): KeptAuthority | undefined {
   const kept = readKeptAuthority(folder)
   const { cert, key } = certificateFiles(memberFiles(folder).certs).authority
@@ -55,7 +55,7 @@ export function authorityOf(folder: string): KeptAuthority | undefined {
   return { version: 1, current: { cert: readGiven('certs', cert), key: readGiven('certs', key) } }
 }
 
-/** Reads them from the folder of a member's configuration. */
+/** Reads the settings and secrets that all members share from one member's configuration folder. */
 export async function readClusterSettings(
   { texts }: Context,
   folder: string,

@@ -16,7 +16,7 @@ export interface ClusterFacts {
   readonly members: ResultOf<'member.list'>['members']
   readonly users: readonly string[]
   readonly clients: ResultOf<'credential.list'>['clients']
-  /** Of the license key; 0 without one. */
+  /** The serial of the installed license key, or 0 if there is none. */
   readonly serial: number
 }
 
@@ -32,10 +32,10 @@ interface Subject {
   readonly alarms: Partial<AlarmSettings> | undefined
 }
 
-/** One option of `init`: its items, and those that are in force. */
+/** The values given for one option of `tranca init`, beside those that the member has now. */
 interface Comparison {
   readonly option: keyof StartOptions
-  /** The text that says how it is changed. */
+  /** Selects the advice on how to change this setting on an existing member. */
   readonly step:
     | 'fixed'
     | 'members'
@@ -50,11 +50,14 @@ interface Comparison {
     | 'client'
   readonly wanted: readonly string[]
   readonly actual: readonly string[]
-  /** The values are not shown. */
+  /** True if messages must hide the option's values. */
   readonly isSecret: boolean
 }
 
-/** The first password and the place of the recovery file are not compared: people change the one, and take the other away. */
+/**
+ * Compares the options of a repeated `tranca init` with the member's settings. The first password and the path of the
+ * recovery file are left out, because people change the password and move the file.
+ */
 export async function comparisons({
   alarms,
   cluster,
@@ -64,7 +67,7 @@ export async function comparisons({
 }: Subject): Promise<Comparison[]> {
   const all: Comparison[] = []
   const itemsOf = (value: unknown) => [value].flat().filter(Boolean).map(String)
-  /** @param read turns the option's text into what is compared */
+  /** Adds the comparison of one option. `read` converts the option's text into the form of `actual`. */
   const compare = (
     option: Comparison['option'],
     step: Comparison['step'],
@@ -107,7 +110,7 @@ export async function comparisons({
   const port = listen.http && listenerOf(listen.http).port
   if (options.httpPort || port !== HTTP_PORT) compare('httpPort', 'node', port, Number)
 
-  // Without these options the command decides by itself, so only a given one can differ.
+  // The following options are compared only if they are given, because `init` otherwise chooses their values itself.
   if (options.id) compare('id', 'fixed', config.id, Number)
   if (options.tls) compare('tls', 'node', tls !== undefined)
   if (options.insecure) compare('insecure', 'node', tls === undefined)
@@ -155,7 +158,7 @@ export async function comparisons({
   compare('smtpNoTls', 'alarm', smtp?.tls === false)
   if (options.smtpPasswordFile) compare('smtpPasswordFile', 'alarm', smtp?.password, readSecret)
 
-  // More users and clients, and a newer license key, are daily work.
+  // The remaining options need the cluster's answer. Further users and clients, and a newer key, are no differences.
   if (cluster === undefined) return all
   const { clients, serial, users } = cluster
   compare(

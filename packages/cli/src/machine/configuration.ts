@@ -6,13 +6,13 @@ import { type Document, isSeq, parse, parseDocument } from 'yaml'
 
 export const PORTS = { client: 5555, peer: 5655, admin: 5755, join: 5855 } as const
 
-/** What an administrator has declared of a member. An empty place and `false` take a declaration back. */
+/** A member's location and witness flag, as an administrator has set them. An empty place and `false` clear them. */
 export interface Declared {
   readonly place?: string | undefined
   readonly witness?: boolean | undefined
 }
 
-/** The same without the fields that have no value. */
+/** Returns a member's `place` and `witness`, without the fields that are undefined. */
 export function declaredOf({ place, witness }: Declared): { place?: string; witness?: boolean } {
   return { ...(place !== undefined && { place }), ...(witness !== undefined && { witness }) }
 }
@@ -28,17 +28,14 @@ export function addressOf(host: string, port: number): string {
   return formatAddress({ host, port })
 }
 
-/** Host and port of an address from a configuration that was checked. The host may stand for all addresses. */
+/** Splits a validated listening address into host and port. The host may be a wildcard such as `0.0.0.0`. */
 export function listenerOf(address: string): { host: string; port: number } {
   const read = readAddress(address, { listen: true })
   if (typeof read === 'string') throw new RangeError(`${address}: expected ${read}`)
   return read
 }
 
-/**
- * The settings of a new cluster as an administrator reads them. The plan fills in the member. Paths of certificates are
- * relative to the file's folder.
- */
+/** Returns the commented node.yml of a new cluster. `planMember` fills in the member's id, data folder and members. */
 export function newConfiguration(cluster: string, isSecure: boolean): Document {
   const lines = [
     '# Written by tranca init. All fields: docs/configuration.md.',
@@ -59,9 +56,8 @@ export function newConfiguration(cluster: string, isSecure: boolean): Document {
 }
 
 /**
- * The configuration of a member that has begun, with one more member. A member that names only itself would found a new
- * cluster if its disk were lost, and issue the same numbers again: so it asks the others first. One that has not begun yet
- * would wait for them.
+ * Adds a member to the text of node.yml, for a member that has data already.
+ * If it listed only itself and lost its disk, it would found a new cluster, and issue the same numbers again.
  */
 export function withMember(
   text: string,
@@ -70,7 +66,7 @@ export function withMember(
 ): string {
   const [peer, client] = [addressOf(host, PORTS.peer), addressOf(host, PORTS.client)]
   const document = parseDocument(text)
-  // The machine had another member before.
+  // Remove the entry of an earlier member at the same address.
   const former = members.findIndex((each) => each.id !== self && each.peer === peer)
   if (former !== -1) document.deleteIn(['members', former])
   const list = document.get('members')
@@ -78,7 +74,7 @@ export function withMember(
   return document.toString({ lineWidth: 0 })
 }
 
-/** A text that YAML reads as a number or something else needs quotes: a cluster may be called 2026. */
+/** Quotes a text if YAML would not read it as a string, such as the cluster name 2026. */
 function plain(text: string): string {
   return /^[\w.-]+$/.test(text) && parse(text) === text ? text : JSON.stringify(text)
 }
@@ -101,7 +97,10 @@ export function memberAt({ host, id, name, ...rest }: MemberLocation & Declared)
   }
 }
 
-/** A member that was added without a token is not in its own list. */
+/**
+ * Returns the member that a configuration is for.
+ * A member that `init --add` has made is not in its own list, so it is then built from `listen`.
+ */
 export function ownMemberOf({ id, listen, members }: Config): Member {
   return (
     members.find((member) => member.id === id) ?? {
@@ -113,13 +112,13 @@ export function ownMemberOf({ id, listen, members }: Config): Member {
   )
 }
 
-/** The same member on another machine, with the same ports. */
+/** Returns the member with another host and the same ports. */
 export function movedTo(host: string, { client, id, name, peer, ...rest }: Member): Member {
   const move = (address: string) => addressOf(host, parseAddress(address).port)
   return { id, name, peer: move(peer), client: move(client), ...declaredOf(rest) }
 }
 
-/** Replaces the list of members. A member whose address stays keeps its other paths. */
+/** Replaces the list of members in node.yml. A member whose peer address is unchanged keeps its further addresses. */
 export function setMembers(document: Document, members: readonly Member[]): void {
   const before =
     (document.toJS() as { members?: (Declared & { id: number; peer: string | string[] })[] }).members ?? []

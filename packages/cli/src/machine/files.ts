@@ -1,6 +1,9 @@
 import { chownSync, closeSync, fsyncSync, mkdirSync, openSync, readFileSync } from 'node:fs'
 
-/** The node reads it as its own user. `scp -p` gives this mode to the folder of the other machine, too. */
+/**
+ * Creates a folder that all users may read, because the member runs as its own user.
+ * `scp -p` also copies this mode to the folder on the other machine.
+ */
 export function makeMachineFolder(folder: string): void {
   const mask = process.umask(0o022)
   try {
@@ -10,7 +13,7 @@ export function makeMachineFolder(folder: string): void {
   }
 }
 
-/** The names in it survive a power cut, also if the next step writes to another disk. */
+/** Flushes a folder to disk, so that its new and renamed files survive a power cut. */
 export function syncFolder(folder: string): void {
   if (process.platform === 'win32') return
   const handle = openSync(folder, 'r')
@@ -21,14 +24,14 @@ export function syncFolder(folder: string): void {
   }
 }
 
-/** Undefined where that user does not exist. */
+/** Returns a user's uid and gid from /etc/passwd, or undefined if there is no such user. */
 export function idsOf(user: string): { uid: number; gid: number } | undefined {
   const lines = readFileSync('/etc/passwd', 'utf8').split('\n')
   const [, , uid, gid] = lines.find((each) => each.startsWith(`${user}:`))?.split(':') ?? []
   return uid === undefined ? undefined : { uid: Number(uid), gid: Number(gid) }
 }
 
-/** Without root, or where that user does not exist, nothing changes. */
+/** Makes `user` the owner of a path. It does nothing without root's rights, or if there is no such user. */
 export function giveTo(user: string, path: string): void {
   const ids = process.getuid?.() === 0 ? idsOf(user) : undefined
   if (ids !== undefined) chownSync(path, ids.uid, ids.gid)

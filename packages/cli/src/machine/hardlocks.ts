@@ -2,7 +2,7 @@ import { type Driver, HardlockError, softDriver, tpmDriver, yubikeyDriver } from
 import type { Config, Source } from '@tranca/node'
 import type { Context } from '../context.ts'
 
-/** Says which hardlocks a new member has. */
+/** Prints which hardlocks a new member has, or that it is a witness. */
 export function tellDevices(
   { out }: Context,
   name: string,
@@ -15,7 +15,7 @@ export function tellDevices(
   out.say(kinds.length === 0 ? 'say.isWitness' : 'say.hasHardlock', { name, kinds: kinds.join(', ') })
 }
 
-/** Before a restore: whether this machine will grant licenses. */
+/** Says before a restore whether this machine has the hardlock that it needs to grant licenses. */
 export async function foretellLicenses(
   { out }: Context,
   { hardlocks, keySerial }: Source,
@@ -30,7 +30,7 @@ export async function foretellLicenses(
   else out.say('say.restoreHardlock', { serial })
 }
 
-/** After a restore: whether this machine has a hardlock that the restored license key lists, and what to do if not. */
+/** Says after a restore whether this machine has a hardlock that the license key lists, and what to do if not. */
 export async function tellHardlocks({ out }: Context, { hardlocks }: Source, config: Config): Promise<void> {
   if (hardlocks === undefined) return
   const serial = await listedHere(hardlocks, config)
@@ -53,7 +53,7 @@ function driverOf(device: Config['hardlock']['devices'][number]): Driver {
   return softDriver({ folder: device.folder, permission: () => ({ allowed: true }) })
 }
 
-/** A machine without the driver's libraries or rights has no such device. */
+/** Returns the serials of the hardlocks that a driver finds. Missing libraries or rights give an empty list. */
 async function serialsOf(driver: Driver): Promise<string[]> {
   try {
     return (await driver.enumerate()).map(({ serial }) => serial)

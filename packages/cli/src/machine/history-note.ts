@@ -7,8 +7,8 @@ import { networkOptions } from '../network-options.ts'
 const DEADLINE_MS = 5_000
 
 /**
- * Tells the history what an administrator has done with the files of this member. That is done already, so a failure is
- * only a warning.
+ * Adds a line to the cluster's history about a change of this member's files.
+ * That change is already made, so a failure is only a warning.
  */
 export async function noteInHistory(
   { client, out }: Context,

@@ -10,7 +10,7 @@ import { type Interfaces, isOwn } from './network.ts'
 // Debian's installer writes the machine's name into /etc/hosts as 127.0.1.1. A member that listened at that name would be
 // reached by nobody, so it listens at all addresses. The name stays in node.yml and in the certificate.
 
-/** A name that other machines look up. */
+/** Returns true if a host is a DNS name other than `localhost`, and not an IP address. */
 export function isName(host: string): boolean {
   return isIP(host) === 0 && !/(^|\.)localhost$/i.test(host)
 }
@@ -21,7 +21,7 @@ export async function isThisMachine(host: string): Promise<boolean> {
   return (await addressesOf(host)).some((address) => isLocal(address) || isOwn(interfaces, address))
 }
 
-/** The member that this machine is, by its addresses and by what the names mean here. */
+/** Finds out which of the members this machine is, from its IP addresses and from what their names resolve to here. */
 export async function findOwn(
   context: Context,
   places: readonly MemberLocation[],
@@ -42,9 +42,8 @@ export async function findOwn(
 }
 
 /**
- * The same where nobody watches: the machine's addresses and its host name must leave exactly one member.
- *
- * @throws CliError `USAGE` with what each of them says
+ * Finds this machine among the members in an unattended set-up. Its addresses and host name must fit exactly one.
+ * @throws CliError `USAGE` that lists the members that fit each of them
  */
 export async function onlyOwn<T extends MemberLocation>(
   { texts }: Pick<Context, 'texts'>,
@@ -77,8 +76,8 @@ export async function onlyOwn<T extends MemberLocation>(
 }
 
 /**
- * Where the member of this machine listens instead of at its host; undefined: at its host. It warns of names of other
- * members that lead nowhere: those machines may not exist yet.
+ * Returns a wildcard address at which this machine's member must listen, if its host name resolves to loopback here.
+ * It also warns of other members' names that do not resolve, but those machines may not exist yet.
  */
 export async function anyHostHere(
   { out, texts }: Context,
@@ -89,7 +88,7 @@ export async function anyHostHere(
   const own = all.find(({ place }) => place.id === self.id)!
   if (own.addresses.length === 0) throw usage(texts.get('say.nameUnknown', { ...self }))
   const isHere = ({ addresses: [first] }: Resolved) => first !== undefined && isLocal(first)
-  // A trial on one machine.
+  // If all members resolve to loopback, the cluster is a trial on one machine, and needs no wildcard address.
   if (all.length > 1 && all.every(isHere)) return undefined
   for (const other of all.filter((each) => each !== own && isName(each.place.host))) {
     if (other.addresses.length === 0) out.warn('say.nameUnknown', { ...other.place })
@@ -100,14 +99,14 @@ export async function anyHostHere(
   return anyHostFor(all.flatMap(({ addresses }) => addresses))
 }
 
-/** The same for another machine, whose /etc/hosts nobody here knows. */
+/** Returns a wildcard address for another machine's member that is given by name, which may be loopback there. */
 export async function anyHostThere(place: MemberLocation): Promise<string | undefined> {
   return isName(place.host) ? anyHostFor(await addressesOf(place.host)) : undefined
 }
 
 interface Resolved {
   readonly place: MemberLocation
-  /** Empty: the name is not known. */
+  /** The IP addresses of the member's host. The list is empty if the name does not resolve. */
   readonly addresses: readonly string[]
 }
 
@@ -125,7 +124,7 @@ function isLocal(address: string): boolean {
   return isLoopback(addressOf(address, PORTS.client))
 }
 
-/** `::` also takes IPv4, but not every machine has it. */
+/** Returns the wildcard address `::` if a member uses IPv6, and otherwise `0.0.0.0`, which every machine has. */
 function anyHostFor(addresses: readonly string[]): string {
   return addresses.some((each) => isIPv6(each) && !isLocal(each)) ? '::' : '0.0.0.0'
 }

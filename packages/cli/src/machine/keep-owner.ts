@@ -2,8 +2,8 @@ import { existsSync, lchownSync, lstatSync, readdirSync, realpathSync, statSync 
 import { dirname, join } from 'node:path'
 
 /**
- * Runs what replaces a node's directory. Root would leave files that the node, as its own user, cannot open: they get the
- * owner of the old directory.
+ * Runs `work`, which replaces a member's data directory, and gives the new files to the old directory's owner.
+ * Otherwise root would leave files that the member's user cannot open.
  */
 export async function keepingOwner<T extends { readonly setAside?: string | undefined }>(
   directory: string,
@@ -16,7 +16,7 @@ export async function keepingOwner<T extends { readonly setAside?: string | unde
   }
   try {
     const report = await work()
-    // To look into it, LevelDB has written something there.
+    // The old directory needs its owner back too, because LevelDB wrote files there when it was read.
     give(report.setAside)
     return report
   } finally {
@@ -29,14 +29,14 @@ interface Owner {
   readonly gid: number
 }
 
-/** A new disk, or a directory that is gone, belongs to nobody yet: then it is the owner of the folder above. */
+/** Returns the owner of a directory. If it is missing or root's, as on a new disk, the parent's owner is used. */
 function ownerOf(directory: string): Owner | undefined {
   return [directory, dirname(directory)]
     .map((path) => statSync(path, { throwIfNoEntry: false }))
     .find((found) => found !== undefined && found.uid !== 0)
 }
 
-/** Only what is root's; the system's own folder of a disk stays. */
+/** Gives root's files in a directory to another owner, except `lost+found`. */
 function giveTo({ uid, gid }: Owner, directory: string): void {
   const names = readdirSync(directory, { recursive: true, encoding: 'utf8' })
   for (const name of ['.', ...names.filter((each) => !each.startsWith('lost+found'))]) {

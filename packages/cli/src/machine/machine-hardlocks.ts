@@ -5,10 +5,9 @@ import { refused } from '../hardlock-refusal.ts'
 import type { WrittenDevice } from './written-devices.ts'
 
 /**
- * The entries of `hardlock.devices` for what this machine has; none: it is a witness. They name no serial and no clone file,
- * so the license key decides which devices count, and the configuration never has to change.
- *
- * @param options.tpm path of a TPM that must work; by default the machine's own, if it has one
+ * Returns the entries of `hardlock.devices` for this machine's hardlocks. They name no serial and no clone file, so the
+ * license key decides which devices count, and the configuration never has to change.
+ * @param options.tpm the path of a TPM that must work. The default is the machine's own, if it has one.
  * @throws CliError
  */
 export async function hardlocksOfMachine({
@@ -21,7 +20,7 @@ export async function hardlocksOfMachine({
     .catch((error: unknown) => (error instanceof HardlockError ? [] : refused(error)))
   const devices: WrittenDevice[] = dongles.length > 0 ? [{ driver: 'yubikey-hmac' }] : []
   if (tpm !== undefined) return [...devices, await tpmEntry(tpm)]
-  // A TPM that refuses is there all the same. The member says what it needs, for example the owner's password.
+  // A TPM that refuses access still counts as present. The member later says what it needs, such as a password.
   const isThere = await tpmDriver({ path: MACHINE_TPM })
     .enumerate()
     .then(
@@ -31,7 +30,7 @@ export async function hardlocksOfMachine({
   return isThere ? [...devices, { driver: 'tpm' }] : devices
 }
 
-/** The entry for a TPM that takes its clone from the license key. @throws CliError if it does not work */
+/** Returns the node.yml entry for a TPM that takes its clone from the license key. Throws if the TPM does not work. */
 export async function tpmEntry(path: string, ownerPasswordFile?: string): Promise<WrittenDevice> {
   const found = await tpmDriver({ path, ownerPasswordFile }).enumerate().catch(refused)
   if (found.length === 0) refused(new HardlockError('NOT_FOUND', say('noTpm', { path })))

@@ -9,7 +9,10 @@ export function isOwn(interfaces: Interfaces, host: string): boolean {
   return Object.values(interfaces).some((all) => all?.some(({ address }) => address === host))
 }
 
-/** The interface whose network has the address, such as eth0. The address itself, left by an earlier member, does not count. */
+/**
+ * Returns the name of the interface whose network contains the address, such as eth0.
+ * It ignores the address itself, which an earlier member may have left on an interface.
+ */
 export function interfaceFor(interfaces: Interfaces, address: string, wanted?: string): string | undefined {
   return Object.entries(interfaces).find(
     ([name, all]) =>
@@ -23,7 +26,7 @@ export function interfaceFor(interfaces: Interfaces, address: string, wanted?: s
   )?.[0]
 }
 
-/** The network of this machine whose own or broadcast address this is, such as 10.0.0.0/24 for 10.0.0.255. */
+/** Returns the local network whose network or broadcast address this is, such as 10.0.0.0/24 for 10.0.0.255. */
 export function networkThatReserves(interfaces: Interfaces, address: string): string | undefined {
   if (isIP(address) !== 4) return undefined
   const bytes = address.split('.').map(Number)
@@ -33,14 +36,14 @@ export function networkThatReserves(interfaces: Interfaces, address: string): st
     const prefix = Number(own.cidr.split('/')[1])
     const size = 2 ** (32 - prefix)
     const offset = number % size
-    // Networks of one or two addresses reserve none.
+    // A /31 or /32 network has no reserved addresses.
     if (size <= 2 || (offset !== 0 && offset !== size - 1)) continue
     return `${[24, 16, 8, 0].map((shift) => ((number - offset) >>> shift) & 255).join('.')}/${prefix}`
   }
   return undefined
 }
 
-/** @param network an address with its prefix. False for a host name, and for what is no network. */
+/** Returns true if `host` is an IP address in a network such as `10.0.0.0/24`. Invalid input gives false. */
 function isInNetwork(host: string, network: string): boolean {
   const [address = '', prefix = ''] = network.split('/')
   const version = isIP(host)
@@ -53,8 +56,8 @@ function isInNetwork(host: string, network: string): boolean {
 }
 
 /**
- * A member that cannot have the virtual address, as far as the members' addresses show. If none of them is in its network,
- * they talk to each other over another one, and each machine checks its own interfaces when it joins. A witness needs no address.
+ * Returns a member, other than a witness, whose host is outside the virtual address's network. If all are outside, they
+ * use another network among themselves, and none is returned: each machine then checks itself when it joins.
  */
 export function outsideOf<T extends { readonly host: string; readonly witness?: boolean | undefined }>(
   network: string,
@@ -67,7 +70,7 @@ export function outsideOf<T extends { readonly host: string; readonly witness?: 
   )
 }
 
-/** The system's code if this machine cannot listen at the address. */
+/** Tries to listen at an address, and returns the system's error code if that fails. */
 export function listenFailure(address: string): Promise<string | undefined> {
   const { host, port } = listenerOf(address)
   return new Promise((resolve) => {

@@ -1,11 +1,6 @@
 import { type Admin, RefusedError } from '@tranca/client'
 
-/**
- * Adds a member without a vote.
- *
- * @param wanted its id; by default the next one that was never used
- * @returns its id
- */
+/** Adds a member as a learner, and returns its id. The default id is the next one that was never used. */
 export async function addLearner(
   admin: Admin,
   member: { readonly name: string; readonly peer: string; readonly client: string },
@@ -18,7 +13,7 @@ export async function addLearner(
     await admin.request({ ...request, id })
     return id
   } catch (error) {
-    // Ids of members that were removed are not used again: the cluster says which one is next.
+    // The id of a removed member is never used again. The cluster's refusal names the next free one.
     const nextId = nextIdAfter(error)
     if (wanted !== undefined || nextId === undefined) throw error
     await admin.request({ ...request, id: nextId })
@@ -26,7 +21,7 @@ export async function addLearner(
   }
 }
 
-/** The id that the cluster offers when the one that was asked for belonged to a member that is gone. */
+/** Returns the next free id from the cluster's refusal, if the requested id belonged to a removed member. */
 function nextIdAfter(error: unknown): number | undefined {
   if (!(error instanceof RefusedError) || error.code !== 'memberExists') return undefined
   const { name, nextId } = error.detail

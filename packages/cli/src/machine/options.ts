@@ -42,12 +42,12 @@ export interface StartOptions extends InitOptions {
   readonly alarmCa?: string
 }
 
-/** The items of an option, separated by commas. */
+/** Splits an option's comma-separated value into its distinct items. */
 export function listOf(text: string | undefined): string[] {
   return [...new Set((text ?? '').split(',').map((item) => item.trim()))].filter((item) => item !== '')
 }
 
-/** Where this machine differs from the others. */
+/** The options whose values may differ between the machines of a cluster. */
 export interface MachineOptions {
   readonly tpm?: string | undefined
   readonly interface?: string | undefined
@@ -60,7 +60,7 @@ export const machineOptions = [
   ['--data <folder>', 'option.machineData'],
 ] as const
 
-/** The options of a set-up that is the same on all machines. */
+/** The options of `tranca init --config`, which runs with the same file on all machines. */
 export interface SetupOptions extends StartOptions {
   readonly secretFile?: string
   readonly createUntil?: string
@@ -68,5 +68,5 @@ export interface SetupOptions extends StartOptions {
   readonly language?: Language
 }
 
-/** These take several items, with commas. */
+/** The options of `init` that take a comma-separated list. */
 export const listOptions = ['members', 'places', 'witness', 'balancer', 'permit', 'client', 'mail'] as const

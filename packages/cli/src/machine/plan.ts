@@ -19,16 +19,16 @@ import type { WrittenDevice } from './written-devices.ts'
 // nothing, `checks.ts` on the member's own machine, and `writer.ts`.
 
 interface MemberPlan {
-  /** For the configuration and the certificates, on the member's machine. */
+  /** The folder for the configuration and the certificates, on the member's machine. */
   readonly folder: string
   readonly template: Template
-  /** Those that node.yml lists. A member that is added without a token is not among them. */
+  /** The members that node.yml lists. A member that `init --add` makes is not in its own list. */
   readonly members: readonly Member[]
   readonly self: Member
-  /** Of a machine that replaces another one. */
+  /** The member's generation, which rises when a new machine replaces its old one. */
   readonly generation?: number | undefined
   readonly data?: string | undefined
-  /** Instead of what the template has: a virtual address, or the hosts of a balancer with commas. */
+  /** A virtual address that replaces the template's. `balancer` does the same with comma-separated hosts. */
   readonly address?: string | undefined
   readonly balancer?: string | undefined
   readonly interface?: string | undefined
@@ -40,12 +40,12 @@ interface MemberPlan {
 export interface Machine {
   readonly folder: string
   readonly self: Member
-  /** Of node.yml. */
+  /** The text of the member's node.yml. */
   readonly text: string
   readonly config: Config
 }
 
-/** The member of any machine. */
+/** Builds and validates a member's node.yml, without looking at its machine. */
 export async function planMember(plan: MemberPlan): Promise<Machine> {
   const { data, devices = [], folder, generation, self } = plan
   const document = parseDocument(plan.template.configuration)
@@ -67,7 +67,7 @@ export async function planMember(plan: MemberPlan): Promise<Machine> {
   return { folder, self, text, config: await parseUnwritten(text, join(folder, 'node.yml')) }
 }
 
-/** The member of this machine, with the interface and the hardlocks that it has. */
+/** Plans the member of this machine, with the network interface and the hardlocks that are found here. */
 export async function planMachine(
   context: Context,
   plan: MachineOptions & Omit<MemberPlan, 'self' | 'devices' | 'anyHost'> & { readonly id: number },
@@ -82,12 +82,12 @@ export async function planMachine(
   })
 }
 
-/** What the member's certificate names. */
+/** Returns the hosts that the member's certificate must name. */
 export function certifiedHosts({ config, self }: Machine): string[] {
   return [...new Set([...hostsOf(self), ...sharedHosts(config)])]
 }
 
-/** What the certificates of all members name. */
+/** Returns the hosts that the certificates of all members must name. */
 export function clusterHosts(machine: Machine): string[] {
   return [...new Set([...machine.config.members.flatMap(hostsOf), ...certifiedHosts(machine)])]
 }
@@ -98,7 +98,7 @@ export async function parseUnwritten(text: string, file: string): Promise<Config
   try {
     return parseConfig(text, file)
   } catch (error) {
-    // The place in a file that nobody has seen helps nobody.
+    // Remove the file name and line from the error, because that file was never written.
     throw usage(sentenceOf(error).map((lines) => lines.replace(/^.*?node\.yml(?::\d+)*: /gm, '')))
   }
 }
@@ -126,7 +126,8 @@ function setSharedAddress(document: Document, plan: MemberPlan): void {
   if (balancer !== undefined) {
     document.delete('virtualAddress')
     document.set('balancer', document.createNode(hostList('--balancer', balancer), { flow: true }))
-    // The balancer asks the admin port who leads. Members at loopback addresses share one machine.
+    // A balancer asks the admin port which member leads, so that port listens at a wildcard.
+    // Members on loopback addresses share one machine, and keep their own hosts.
     const host = isLoopback(self.client) ? plan.template.host : anyHostLike(placeOf(self).host)
     document.setIn(['listen', 'admin'], addressOf(host, PORTS.admin))
   }
@@ -134,13 +135,13 @@ function setSharedAddress(document: Document, plan: MemberPlan): void {
     document.setIn(['virtualAddress', 'interface'], plan.interface)
 }
 
-/** A member that is in its own list listens for members and clients where the list says. */
+/** Sets `listen` in node.yml. A member that is in its own list usually needs no `listen.peer` or `listen.client`. */
 function setListeners(document: Document, { anyHost, members, self, template }: MemberPlan): void {
   const virtual = document.getIn(['virtualAddress', 'address'])
   const anyVirtual = typeof virtual === 'string' ? anyHostLike(virtual.split('/')[0]!) : undefined
   const isListed = members.some(({ id }) => id === self.id)
   const own = anyHost ?? placeOf(self).host
-  // A pass-through balancer delivers packets that still have its own address.
+  // Behind a balancer, listen at a wildcard, because pass-through packets still carry the balancer's address.
   const anyBalanced = document.has('balancer') && !isLoopback(self.client) ? anyHostLike(own) : undefined
   for (const field of ['peer', 'client'] as const) {
     const host = field === 'client' || !isListed ? (anyVirtual ?? own) : own
@@ -159,14 +160,14 @@ function setListeners(document: Document, { anyHost, members, self, template }: 
     document.setIn(['listen', 'client'], addressOf(anyBalanced, parseAddress(self.client).port))
 }
 
-/** @param virtual an address with its prefix */
+/** Refuses a virtual address, given with its prefix, that is the network or broadcast address of a local network. */
 export function mustNotBeReserved(texts: Context['texts'], virtual: string): void {
   const address = virtual.split('/')[0]!
   const network = networkThatReserves(networkInterfaces(), address)
   if (network !== undefined) throw usage(texts.get('say.addressReserved', { address, network }))
 }
 
-/** The interface of this machine for the virtual address; undefined if none is needed. */
+/** Returns this machine's network interface for the virtual address, or undefined if none is needed. */
 function interfaceHere({ texts }: Context, plan: MemberPlan): string | undefined {
   const document = parseDocument(plan.template.configuration)
   const address = plan.address ?? document.getIn(['virtualAddress', 'address'])
@@ -176,7 +177,7 @@ function interfaceHere({ texts }: Context, plan: MemberPlan): string | undefined
   mustNotBeReserved(texts, address)
   const device = interfaceFor(networkInterfaces(), address.split('/')[0]!, plan.interface)
   if (device !== undefined && outside === undefined) return device
-  // A witness never uses the interface that its configuration names.
+  // A witness never takes the virtual address, so it needs no fitting interface.
   if (plan.self.witness && outside === undefined) return plan.interface
   const wanted = plan.interface === undefined ? '' : ` (--interface ${plan.interface})`
   throw usage(texts.get('say.noInterface', { address, name: outside?.name ?? `${plan.self.name}${wanted}` }))

@@ -19,9 +19,9 @@ const commands = {
 }
 
 const recordSchema = z.object({
-  /** Digest of all that a repetition must not change. */
+  /** A digest of the settings that a repeated run must not change. */
   identity: z.string(),
-  /** The data directory. It had no member's data when the command began, so what it has now is the command's own. */
+  /** The member's data directory. It was empty when the command began, so any data in it is this command's. */
   data: z.string().optional(),
   isWritten: z.boolean().optional(),
   notes: z.unknown(),
@@ -38,9 +38,8 @@ export function digestOf(value: unknown): string {
 }
 
 /**
- * The record of a command that makes a member, in the folder of the configuration. It is the first file that the command
- * writes, and is deleted when everything is done. With it the same line finishes an interrupted run. Without it, nothing
- * that exists is taken for the command's own.
+ * The progress file of a command that makes a member. It is written first, and deleted when everything is done.
+ * With it, the same command finishes an interrupted run. Without it, the command treats existing files as foreign.
  */
 export class Progress<Notes> {
   readonly #context: Context
@@ -58,26 +57,26 @@ export class Progress<Notes> {
     const text = readFileSync(this.#file, 'utf8')
     try {
       const record = recordSchema.parse(JSON.parse(text))
-      // Somebody has deleted node.yml to begin again.
+      // Ignore the saved progress if somebody has deleted node.yml to begin again.
       if (record.isWritten && !this.isWritten) return
       this.#record = { ...record, notes: notes.parse(record.notes) }
     } catch {
-      // The cause is left out: it may quote a key.
+      // The parser's error is dropped, because it may quote a private key.
       throw usage(context.texts.get('say.progressDamaged', { file: this.#file }))
     }
   }
 
-  /** Undefined: no run was interrupted. */
+  /** The values that an interrupted run has saved, or undefined if there was none. */
   get notes(): Notes | undefined {
     return this.#record?.notes
   }
 
-  /** The member may have run, so its configuration and its data stay as they are. */
+  /** True once node.yml exists. The member may have run since, so its configuration and data must not be replaced. */
   get isWritten(): boolean {
     return existsSync(join(this.#folder, 'node.yml'))
   }
 
-  /** The machine is a member, and no run of `init` or `join` is left to finish. */
+  /** True if the machine is a member, and no run of `init` or `join` is left to finish. */
   get isFinished(): boolean {
     return (
       this.isWritten &&
@@ -87,7 +86,7 @@ export class Progress<Notes> {
     )
   }
 
-  /** Whether the interrupted run was for this. */
+  /** Returns true if an interrupted run had the same settings. */
   isFor(identity: unknown): boolean {
     return this.#record?.identity === digestOf(identity)
   }
@@ -100,9 +99,9 @@ export class Progress<Notes> {
   }
 
   /**
-   * An interrupted run for something else is forgotten, unless it has made a member's data.
-   *
-   * @throws CliError `USAGE` if data or a configuration is in the way
+   * Checks that the member's files may be written.
+   * An interrupted run with other settings is forgotten, unless it has made a member's data.
+   * @throws CliError `USAGE` if existing data or a configuration is in the way
    */
   mustOwn({ config: { data } }: Machine, identity: unknown): void {
     const before = this.#record?.data
@@ -125,7 +124,7 @@ export class Progress<Notes> {
     this.#save({ ...this.#record, identity: digestOf(identity), notes, data })
   }
 
-  /** `installMachine`, as far as the interrupted run has not done it. A data directory is never made twice. */
+  /** Writes the member's files, unless an interrupted run has done so. An existing data directory is kept. */
   async install(machine: Machine, secrets: Secrets, makeDirectory: () => Promise<unknown>): Promise<void> {
     if (!this.isWritten) {
       await installMachine(this.#context, machine, secrets, async () => {
@@ -148,14 +147,14 @@ export class Progress<Notes> {
   }
 }
 
-/** `writeWhole` leaves its draft when it is killed, and that may hold a key. */
+/** Deletes the temporary files that a killed `writeWhole` has left in a folder, because they may hold a private key. */
 function removeDrafts(folder: string, isResumed: boolean): void {
   const draft = isResumed ? /\.\d+\.new$/ : /^unfinished-\w+\.json\.\d+\.new$/
   for (const name of readdirSync(folder, { recursive: isResumed, encoding: 'utf8' }))
     if (draft.test(name)) rmSync(join(folder, name), { force: true })
 }
 
-/** The same for one file outside the folder. */
+/** Deletes the temporary files that a killed `writeWhole` has left for one file. */
 export function removeDraftsOf(file: string): void {
   const folder = dirname(file)
   for (const name of existsSync(folder) ? readdirSync(folder) : [])

@@ -23,8 +23,8 @@ import type { MachineOptions } from './options.ts'
 import { clusterHosts, type Machine, planMachine } from './plan.ts'
 import { digestOf } from './progress.ts'
 
-// The recovery file has what a backup lacks: the configuration and the authority. The members come from the backup, so
-// the file stays good when they change.
+// The marker of a recovery file, which has what a backup lacks: the configuration and the authority.
+// A restore takes the members from the backup, so the file stays valid when they change.
 
 const KIND = 'tranca recovery file'
 
@@ -43,7 +43,7 @@ export interface RecoveryOptions extends MachineOptions {
   readonly balancer?: string
 }
 
-/** @param folder of a member's configuration */
+/** Writes a recovery file from the member's configuration in `folder`. */
 export async function writeRecoveryFile(context: Context, file: string, folder: string): Promise<void> {
   const { template, secrets } = await readClusterSettings(context, folder)
   const content = { template, secrets }
@@ -63,7 +63,7 @@ export async function recordRecoveryFile(context: Context, folder: string): Prom
   })
 }
 
-/** A file that is missing or wrong names no target. */
+/** Returns a digest of the receivers in alarm.yml. A missing or invalid file counts as having none. */
 function alarmDigest(file: string): string {
   try {
     return digestOfTargets(readSettings(file))
@@ -74,9 +74,8 @@ function alarmDigest(file: string): string {
 }
 
 /**
- * Plans the member that a restore makes of a new machine. Nothing is written.
- *
- * @returns undefined without a recovery file: the machine has its configuration
+ * Plans the member for a restore on a new machine. It writes nothing.
+ * @returns undefined if no recovery file is given, so that the machine's own configuration is used
  */
 export async function recoveredMachine(
   context: Context,
@@ -114,12 +113,12 @@ function readRecoveryFile({ texts }: Context, file: string): z.infer<typeof cont
     const { content, sha256 } = fileSchema.parse(JSON.parse(text))
     if (digestOf(content) === sha256) return contentSchema.parse(content)
   } catch {
-    // The cause is left out: it may quote the key.
+    // The parser's error is dropped, because it may quote the private key.
   }
   throw usage(texts.get('say.recoveryDamaged', { file }))
 }
 
-/** @param list new hosts by name: `n1=10.1.0.1,n2=10.1.0.2` */
+/** Moves members to the new hosts in a list such as `n1=10.1.0.1,n2=10.1.0.2`. */
 function withHosts(members: readonly Member[], list: string | undefined): Member[] {
   const moved = list === undefined ? [] : membersOfList(list)
   const unknown = moved.find(({ name }) => !members.some((member) => member.name === name))

@@ -74,7 +74,7 @@ export async function mustBeAsGiven(
   throw new CliError('setupDiffers', 'the member has other options', detail)
 }
 
-/** Undefined, with a warning, if the cluster does not answer. */
+/** Reads the cluster's members, users, clients and key serial. Warns and returns undefined if it does not answer. */
 async function clusterFacts(connected: Context): Promise<ClusterFacts | undefined> {
   try {
     return await connected.withAdmin(async (admin) => ({

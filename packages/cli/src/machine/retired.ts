@@ -6,12 +6,12 @@ import { parse } from 'yaml'
 import type { Context } from '../context.ts'
 import { installedConfigFile, installedConnection } from '../installed.ts'
 
-/** A leader that is just going must not delay the alarm about it. */
+/** The timeout of the check for a replaced machine. It is short, so that a failing leader delays no alarm. */
 const TIMEOUT_MS = 2_000
 
 type OwnMember = Pick<Config, 'cluster' | 'id' | 'generation'>
 
-/** The finding of a machine whose member another machine has taken over. Only a cluster with a leader can tell. */
+/** Returns a finding if another machine has taken over this machine's member. Without a leader, it returns none. */
 export async function retirementOf(
   own: OwnMember,
   admin: Admin,
@@ -28,7 +28,7 @@ export async function retirementOf(
   }
 }
 
-/** The same for the member of this machine, if the command talks to its cluster. */
+/** Returns a finding if this machine's member was replaced, provided that the command talks to its cluster. */
 export async function ownRetirement(context: Context, facts: Facts): Promise<Finding | undefined> {
   const own = installedMember(context)
   return own && context.withAdmin((admin) => retirementOf(own, admin, facts))
@@ -40,7 +40,7 @@ function installedMember({ addresses, io }: Context): OwnMember | undefined {
     const { cluster, generation, id } = parse(readText(installedConfigFile(io.env), { comments: true }))
     return { cluster, generation, id }
   } catch {
-    // An administrator's own machine has a connection and no member.
+    // An administrator's workstation has a connection.json, but no node.yml.
     return undefined
   }
 }

@@ -21,16 +21,16 @@ import { SERVICE_NAME, windowsLogOf } from './windows/control.ts'
 
 const BIN = fileURLToPath(new URL('../../../bin/tranca.js', import.meta.url))
 const DROP_INS = '/etc/systemd/system/tranca.service.d'
-/** By its ProtectHome and PrivateTmp. */
+/** Matches the folders that the systemd unit cannot see, because of its `ProtectHome` and `PrivateTmp`. */
 const HIDDEN_FROM_UNIT = /^\/(home|root|run\/user|tmp|var\/tmp)(\/|$)/
 const START_MS = 120_000
 
-/** The units of the package read only the installed folder. Any other folder never touches the system's services. */
+/** Returns true if systemd runs the member of this folder. The package's units use only the installed folder. */
 export function hasSystemd(folder: string): boolean {
   return folder === INSTALLED.config && existsSync('/run/systemd/system')
 }
 
-/** As with systemd, only the member of the installed folder is a service. */
+/** Returns true if the member of this folder runs as a Windows service. Only that of the installed folder does. */
 export function hasWindowsService(folder: string): boolean {
   return process.platform === 'win32' && folder === INSTALLED.config
 }
@@ -87,7 +87,7 @@ export async function startMember(context: Context, folder: string): Promise<voi
   } else {
     log = join(folder, 'node.log')
     const args = backgroundMember(folder)
-    // An interrupted run may have started it.
+    // Look for a running member first, because an interrupted run may have started it.
     let pid = processWith(args)
     if (pid !== undefined) hasEnded = () => processWith(args) === undefined
     else if ((await listenFailure(listenAddresses(config).client)) !== 'EADDRINUSE') {
@@ -134,9 +134,9 @@ function installWindowsService(folder: string): Promise<string> {
   return runProgram([process.execPath, BIN, 'service', 'install', '--config', join(folder, 'node.yml')])
 }
 
-/** Runs `tranca` with these arguments beyond the end of this command and of the user's login. */
+/** Starts `tranca` as a background task that outlives this command and the user's login. */
 export async function startTask(folder: string, name: string, args: readonly string[]): Promise<void> {
-  // An interrupted run may have started it.
+  // The task may be running already, if an interrupted run has started it.
   if (processWith(args) !== undefined) return
   if (!hasSystemd(folder)) return void (await inBackground(args, join(folder, `${name}.log`)))
   const properties = [
@@ -154,7 +154,7 @@ export async function startTask(folder: string, name: string, args: readonly str
   await runProgram(['systemd-run', ...options, process.execPath, BIN, ...args])
 }
 
-/** A call that reaches the cluster of this folder as its administrator, whatever the environment names. */
+/** Returns a context that reaches this folder's cluster as its administrator, whatever the environment names. */
 export function connectedTo(
   { io, out, owner, texts, timeoutMs }: Context,
   folder: string,
@@ -168,14 +168,14 @@ export function connectedTo(
   return new Context({ ...io, env: { USER: owner } }, texts, options)
 }
 
-/** The process that runs `tranca` with these arguments. Only Linux tells. */
+/** Returns the id of the process that runs `tranca` with these arguments. It works only on Linux. */
 function processWith(args: readonly string[]): number | undefined {
   const wanted = `${[BIN, ...args].join('\0')}\0`
   const found = (process.platform === 'linux' ? readdirSync('/proc') : []).find((pid) => {
     try {
       return /^\d+$/.test(pid) && readFileSync(`/proc/${pid}/cmdline`, 'utf8').endsWith(wanted)
     } catch {
-      // It has ended meanwhile.
+      // The process has ended since /proc was listed.
       return false
     }
   })
@@ -205,7 +205,7 @@ async function inBackground(args: readonly string[], log: string) {
   }
 }
 
-/** @returns its messages */
+/** Runs a program, and returns its standard error. Throws `serviceFailed` if the program fails. */
 export async function runProgram([program, ...args]: readonly [string, ...string[]]): Promise<string> {
   try {
     return (await promisify(execFile)(program, args, { timeout: START_MS })).stderr

@@ -23,8 +23,8 @@ const windows: Service = {
 }
 
 /**
- * Stops the service of this machine for the work, if it runs and no member that answers knows a leader. It then serves
- * nobody. If the work fails or is declined, the service starts again.
+ * Runs `work`, and first stops this machine's member if no member knows a leader, so that it serves nobody.
+ * If `work` fails or is declined, the member is started again.
  */
 export async function withStrandedMemberStopped(
   context: Context,

@@ -14,7 +14,7 @@ const EXAMINE_MS = 6_000
 
 interface Started {
   readonly id: number
-  /** Where its log is read. */
+  /** The file or command with which the user can read the member's log. */
   readonly log: string
   hasEnded(): boolean
 }
@@ -23,7 +23,7 @@ export function votes({ leader, role }: NodeStatus): boolean {
   return leader !== undefined && (role === 'leader' || role === 'follower')
 }
 
-/** Returns when the member votes in a cluster that has a leader. If that takes long, it says what `doctor` knows of the member. */
+/** Waits until the member votes in a cluster that has a leader. During a long wait, it prints `doctor`'s findings. */
 export async function waitForVote(
   context: Context,
   admin: Admin,

@@ -13,18 +13,18 @@ import { allowFolders } from './service.ts'
 import { closedFolder, runWindows } from './windows/service.ts'
 
 interface Contents<T> {
-  /** Where the files are written, if they are copied to their machine later. */
+  /** The folder to write to, if the files are copied to the member's machine later. */
   readonly target?: string
   /** Writes ca.crt, and the certificates and keys of member and administrator. Not called without TLS. */
   certify(member: CertifiedMember): Promise<void>
   readonly files?: Secrets['files']
-  /** Where the machine's commands find the cluster. Default: at the members in node.yml. */
+  /** The addresses for the machine's connection.json. The default is those of the members in node.yml. */
   readonly addresses?: readonly string[] | undefined
-  /** What else must be there when the member starts. */
+  /** Creates whatever else the member needs. It runs before node.yml is written, which lets the service start. */
   prepare?(): Promise<T>
 }
 
-/** Makes the folder of this machine's configuration, before a secret is written there. */
+/** Creates this machine's configuration folder. On Windows, it restricts access before any secret is written there. */
 export async function openFolder(folder: string): Promise<void> {
   makeMachineFolder(folder)
   if (process.platform === 'win32') await runWindows(closedFolder(folder))
@@ -74,7 +74,7 @@ export async function installMachine<T extends { readonly setAside?: string | un
   return made!
 }
 
-/** Only files with a known name are written. */
+/** Writes the files that all members share. Files with unknown names are ignored. */
 export function writeClusterFiles(folder: string, files: Secrets['files']): void {
   for (const [name, { isSecret }] of Object.entries(nodeFiles)) {
     if (files[name] === undefined) continue
@@ -85,7 +85,7 @@ export function writeClusterFiles(folder: string, files: Secrets['files']): void
     if (files[name] !== undefined) writeWhole(join(folder, name), files[name], 0o600)
 }
 
-/** @param folder where the administrator's certificate is; undefined without TLS */
+/** Returns the text of connection.json. `folder` has the administrator's certificate, and is undefined without TLS. */
 export function connectionText(addresses: readonly string[], folder: string | undefined): string {
   const tls = { ca: `${folder}/ca.crt`, cert: `${folder}/admin.crt`, key: `${folder}/admin.key` }
   const connection: InstalledConnection = { version: 1, addresses, ...(folder !== undefined && { tls }) }

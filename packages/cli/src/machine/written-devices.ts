@@ -10,7 +10,7 @@ export interface WrittenDevice {
   readonly folder?: string
 }
 
-/** Whether the configuration says already what `entry` says. */
+/** Returns true if a hardlock's entry in node.yml already matches `entry`. */
 export function isSame(written: WrittenDevice, entry: WrittenDevice): boolean {
   const { driver, serial, path = TPM, ownerPasswordFile = written.ownerPasswordFile } = entry
   if (ownerPasswordFile !== written.ownerPasswordFile) return false
@@ -20,10 +20,9 @@ export function isSame(written: WrittenDevice, entry: WrittenDevice): boolean {
 }
 
 /**
- * The order of the devices is the order of their use. So the new one takes the place of one that has broken or was carried
- * away, and of one without a serial, which means whatever is there.
- *
- * @param present serials of that driver on this machine
+ * Adds a hardlock to the list in node.yml, whose order is the order of use.
+ * It replaces the entries of the same driver whose device is gone, or that have no serial.
+ * @param present the serials that this driver finds on this machine
  */
 export function withDevice(
   before: readonly WrittenDevice[],
@@ -33,12 +32,12 @@ export function withDevice(
   const isReplaced = ({ driver, path = TPM, serial }: WrittenDevice) => {
     if (driver !== entry.driver) return false
     if (serial === undefined || serial === entry.serial) return true
-    // Another folder or another TPM was not looked at.
+    // A soft hardlock, or a TPM at another path, was not searched for, and so does not count as gone.
     return driver !== 'soft' && path === (entry.path ?? TPM) && !present.includes(serial)
   }
   const replaced = before.filter(isReplaced)
   const at = before.findIndex(isReplaced)
-  // A TPM that only gets its owner's password keeps its clone file.
+  // If the new entry only adds the owner's password to a TPM, the old entry keeps its clone file.
   const kept =
     entry.driver === 'tpm' && entry.serial === undefined
       ? before.findIndex((each) => isSame(each, { ...entry, ownerPasswordFile: each.ownerPasswordFile }))

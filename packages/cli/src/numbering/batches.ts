@@ -1,7 +1,7 @@
-/** Requests that are sent together. The leader puts them into few entries of its log. */
+/** How many requests are sent at once. The leader combines them into few log entries. */
 export const BATCH_SIZE = 1_000
 
-/** Of a session that holds nothing, and whose process may be busy with a large table for longer than the usual TTL. */
+/** Session options with a long TTL, for a command that holds nothing and may be too busy to renew its session. */
 export const LONG_WORK = { ttlMs: 600_000 } as const
 
 /**

@@ -1,10 +1,13 @@
 import { readTitledTable, type TitledTable } from '@tranca/tool'
 import { complaint } from '../errors.ts'
 
-// The columns of a table of counters. A table whose titles or cells can be read in two ways is refused.
+// The column titles that mean the next number to issue, and not the last one in use.
 
 const NEXT = ['next', 'next number', 'proximo', 'proximo numero', 'xe_numero']
-/** Titles with `xe_` are those of SXE, the ERP's own numbering table. Those with `xf_` are known only to refuse SXF. */
+/**
+ * The accepted titles of each column in a table of counters. `xe_` titles come from SXE, the ERP's numbering table.
+ * `xf_` titles are listed only so that an export of SXF can be refused.
+ */
 const titles = {
   name: ['name', 'sequence', 'nome', 'sequencia', 'serie', 'alias', 'xe_alias', 'xf_alias'],
   company: ['company', 'empresa'],
@@ -17,7 +20,10 @@ const titles = {
 
 export type Column = keyof typeof titles
 
-/** Words in a title that suggest a part of a counter's scope. Without that column, each line would set another counter. */
+/**
+ * Patterns for unknown titles that seem to mean a company, branch or period.
+ * Such a table is refused, because ignoring the column would set the wrong counters.
+ */
 const hints = [
   ['company', /empresa|company|(^|[^a-z])(cod)?emp($|[^a-z])/],
   ['branch', /filial|branch|estab|(^|[^a-z])(cod)?fil($|[^a-z])/],
@@ -29,13 +35,18 @@ export interface Columns {
   readonly present: ReadonlySet<Column>
   /** Titles of the columns that are not read. */
   readonly unused: readonly string[]
-  /** The column of numbers has the next number to issue, not the last one in use. */
+  /** True if the table has the next number to issue, and not the last one in use. */
   readonly isNext: boolean
-  /** The names are tables of the ERP, and the branches are its keys of counters. */
+  /**
+   * True for an export of the ERP's numbering table, whose names are table aliases and whose branches are counter keys.
+   */
   readonly isErp: boolean
 }
 
-/** @throws Error that names the line and the cause */
+/**
+ * Parses a table of counters, and refuses ambiguous titles or cells.
+ * @throws Error that names the line and the cause
+ */
 export function readColumns(text: string, needed: readonly Column[]): Columns {
   const table = readTitledTable(text, titles, needed)
   const { rows, places } = table
@@ -73,7 +84,7 @@ function checkTitles(table: TitledTable<Column>, unused: TitledTable<Column>['ti
   throw complaint('columnsUnused', { line, found, known })
 }
 
-/** A separator too many or too few moves cells into other columns: `4,711` without quotes would be 4. */
+/** Refuses a row with too many or too few cells. An unquoted `4,711`, for example, would be read as 4. */
 function checkCellCounts({ titles: found, places, rows }: TitledTable<Column>): void {
   const count = found.findLastIndex(({ text }) => text !== '') + 1
   const neededCount = Math.max(...places.values()) + 1

@@ -14,17 +14,20 @@ import { repeatedFlags } from './reconcile-flags.ts'
 import { warnOfCopies, withoutRepeats } from './repeated-files.ts'
 import { wrapped } from './wrapped.ts'
 
-/** A query in a pipe begins with this process. The time of a file is that of the query's end. */
+/**
+ * How much older than its time a document list may be. A piped query starts with this process, so its margin is small.
+ * A file's time is that of the query's end, so its margin is larger.
+ */
 const PIPE_GRACE_MS = 5_000
 const FILE_GRACE_MS = 60_000
-/** The system takes the time of a file from a coarse clock. */
+/** The tolerance for a file's modification time, which the system takes from a coarse clock. */
 const FILE_TIME_SLACK_MS = 100
-/** The limit is announced when the rows reach this share of it. */
+/** The user is told of the limit on documents once the rows reach this fraction of it. */
 const ANNOUNCED_SHARE = 0.1
 /** The most prompts for one yes-or-no question. If the person only presses Enter at each, the answer is no. */
 const PROMPTS_MAX = 3
 
-/** An application's documents: files, folders or pipes. */
+/** The list of an ERP's documents, read from files, folders or pipes. */
 export class DocumentFiles extends DocumentList {
   readonly #context: Context
   readonly #files: readonly Input[]
@@ -59,7 +62,7 @@ export class DocumentFiles extends DocumentList {
       : PIPE_GRACE_MS
   }
 
-  /** Of the oldest one. The time of an invoice's file does not say when the list was made. */
+  /** Returns the age of the oldest input. XML invoices count as new, because their dates are not that of the list. */
   ageMs(): number {
     const ages = this.#files.map(({ label, stats }) =>
       stats.isFile() && !/\.xml$/i.test(label)
@@ -95,7 +98,7 @@ export class DocumentFiles extends DocumentList {
       )
   }
 
-  /** Throws the error again, in the user's language if it is about these documents. */
+  /** Throws an error again. An error about these documents is first translated into the user's language. */
   readonly explain = (error: unknown): never => {
     if (!(error instanceof ReconcileError)) throw error
     const text = printable(this.#context.texts.phrase(reconcileProblem(error)))
@@ -140,7 +143,9 @@ async function pick(
   return /^\d+$/.test(typed) ? Number(typed) - 1 : -1
 }
 
-/** The counter that a person names for each group. Without a terminal, there is none. */
+/**
+ * Asks which counter each group of invoices belongs to, and returns the answers. Without a terminal, there are none.
+ */
 export async function pickEach(
   context: Context,
   question: Sentence,

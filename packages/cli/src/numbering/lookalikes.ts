@@ -1,11 +1,14 @@
 import { complaint } from '../errors.ts'
 import type { CounterScope, NumberingLine, NumberingTable } from './table.ts'
 
-// A spreadsheet turns branch 0101 into 101. Such a line would make a new counter, and the real one would stay behind.
+// A spreadsheet turns branch 0101 into 101. Importing that would create a new counter, and leave the real one behind.
+// This file finds such lines.
 
 type Named = CounterScope & { readonly name: string }
 
-/** A text without what spreadsheets and people change: zeros before it, `.0` after it, its case, wide and invisible characters. */
+/**
+ * Normalizes a code for comparison: without leading zeros, a final `.0`, letter case, and wide or invisible characters.
+ */
 export function loose(text: string): string {
   const visible = text.normalize('NFKC').replace(/\p{Cf}/gu, '')
   return visible.replace(/^0+(?=.)|[.,]0+$/g, '').toLowerCase()
@@ -55,7 +58,7 @@ export function checkLookalikes({ lines, present }: NumberingTable, counters: re
     const key = exactKey(line)
     const others = (inCluster.get(looseKey(line)) ?? []).filter((one) => exactKey(one) !== key)
     if (existing.has(key)) {
-      // Both counters exist. The line is clear if it has the zeros, or if the other counter has a line too.
+      // Both spellings exist as counters. Refuse the shorter one, unless the file also has a line for the longer one.
       const meant = others.find((one) => exactKey(one).length > key.length && !listed.has(exactKey(one)))
       if (meant !== undefined) throw lookalike(line, meant)
       continue
@@ -79,7 +82,7 @@ function lookalike(line: NumberingLine, meant: Named): Error {
   return complaint('lookalike', { line: line.line, counter: shown(line), meant: shown(meant) })
 }
 
-/** The first line whose company or branch may have lost zeros, where no counter of its sequence proves that. */
+/** Returns the first line whose company or branch may have lost its leading zeros, for a warning. */
 export function findCutZeros(
   lines: readonly NumberingLine[],
   counters: readonly Named[],

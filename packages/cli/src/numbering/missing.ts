@@ -5,19 +5,19 @@ import type { Context } from '../context.ts'
 import { usage } from '../errors.ts'
 import { Output } from '../output.ts'
 
-// The numbers that the tables of the databases lack.
+// A range of numbers that the cluster has issued, and that a database's table of numbers lacks.
 
 export type Missing = Database['missing'][number] & { readonly database: number }
 type Scope = Partial<Missing['scope']>
 
-/** Those of one sequence, or of all. */
+/** Returns the databases' missing numbers for one sequence and scope, or all of them if no name is given. */
 export function missingOf(databases: readonly Database[], name?: string, scope: Scope = {}): Missing[] {
   return databases
     .flatMap(({ database, missing }) => missing.map((one) => ({ ...one, database })))
     .filter((one) => (name === undefined || one.name === name) && isInScope(one, scope))
 }
 
-/** A part of the scope that is not given stands for all. */
+/** Returns true if a range is in the given scope. An omitted company, branch or period matches any. */
 export function isInScope({ scope }: Missing, asked: Scope): boolean {
   return (['company', 'branch', 'period'] as const).every((part) => {
     const given = asked[part]
@@ -45,12 +45,12 @@ export function showMissing(out: Output, ranges: readonly Missing[]): void {
   )
 }
 
-/** While two tables answer for one database, a number that one of them lacks may be in the other. @throws CliError */
+/** Throws while two tables claim one database's id, because a number that one of them lacks may be in the other. */
 export function refuseTwoTables({ texts }: Context, { database, twinMs }: Database): void {
   if (twinMs !== undefined) throw usage(texts.get('databases.twoTables', { database: String(database) }))
 }
 
-/** The cluster cannot see documents, so a person must see the numbers before a command decides about them. */
+/** Shows the missing numbers, and asks for confirmation. Only a person can check them against the documents. */
 export async function confirmMissing(
   context: Context,
   ranges: readonly Missing[],
@@ -58,7 +58,7 @@ export async function confirmMissing(
   yes: boolean | undefined,
 ): Promise<void> {
   const { io, texts } = context
-  // The list belongs to the question, and standard output to the result.
+  // Print the list on stderr with the question, because standard output is for the result.
   if (yes !== true) showMissing(new Output({ ...io, stdout: io.stderr }, texts, 'table'), ranges)
   await confirm(context, question, yes)
 }

@@ -4,7 +4,7 @@ import { usage } from '../errors.ts'
 import { inBatches, LONG_WORK } from './batches.ts'
 import { confirmMissing, countOf, isInScope, missingOf, refuseTwoTables } from './missing.ts'
 
-/** `sequence databases --accept ID --nothing-lost`: returns the numbers that are held because the database has changed. */
+/** Runs `sequence databases --accept ID --nothing-lost`: frees the numbers in doubt that a changed database lacks. */
 export async function returnHeld(
   context: Context,
   found: Database,
@@ -15,7 +15,7 @@ export async function returnHeld(
   const database = String(found.database)
   const ranges = missingOf([found])
   if (hasLostCommits(found)) throw usage(texts.get('databases.hasLost', { database, name: ranges[0]!.name }))
-  // The ids are read before the question, so that the answer cannot return a later reservation.
+  // Read the reservation ids before asking, so that the answer cannot free a number that was reserved again since.
   const { rows } = await context.withAdmin((admin) =>
     collect(admin, { op: 'sequence.inDoubt', namespace }, 'numbers'),
   )

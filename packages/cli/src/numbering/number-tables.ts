@@ -7,7 +7,9 @@ import { usage } from '../errors.ts'
 import type { TextKey, TextValues } from '../texts/index.ts'
 import { QueryFile } from './query-files.ts'
 
-/** It works on every engine. Its last row is the count of the others, so any form of output shows whether it is complete. */
+/**
+ * The query that exports `tranca_numbers` on any database. Its last row counts the others, which reveals a cut export.
+ */
 const TABLE_QUERY =
   "SELECT * FROM tranca_numbers UNION ALL SELECT '#rows', '#', COUNT(*), 0, 0 FROM tranca_numbers"
 
@@ -88,7 +90,7 @@ class TableReader {
     }
     rows.used.push(value)
     if (this.#number(row, 'reservation') < 0) rows.emergency.push(value)
-    // A tool that rounds long numbers shows it in this column.
+    // Parse this long number only as a check. It fails if the query tool has rounded long numbers.
     this.#number(row, 'reserved_ms')
   }
 

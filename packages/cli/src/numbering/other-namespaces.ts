@@ -6,12 +6,12 @@ import { printable } from '@tranca/tool'
 import type { Context } from '../context.ts'
 import { CliError } from '../errors.ts'
 
-// Whoever forgets `-n` looks in the default namespace, and should learn where the thing is.
+// The most namespaces that are searched for a hint when a user has forgotten `-n`.
 
 const SEARCHED_MAX = 100
 const NAMED_MAX = 5
 
-/** The error, with the namespaces that have the sequence if it is about an unknown one. */
+/** Adds to an error about an unknown sequence the other namespaces that have it. Other errors stay unchanged. */
 export async function withOtherNamespaces(context: Context, error: unknown): Promise<unknown> {
   if (!(error instanceof RefusedError) || error.code !== 'unknownSequence') return error
   const { name } = error.detail
@@ -25,7 +25,10 @@ export async function withOtherNamespaces(context: Context, error: unknown): Pro
   return new CliError(error.code, error.message, detail)
 }
 
-/** For a command that locks or counts: it must not begin the default namespace while the ERP works in another. */
+/**
+ * Throws if no namespace is named and only others than the default are in use.
+ * A command would otherwise lock or count where the ERP does not.
+ */
 export async function refuseUnnamedNamespace(context: Context, signal?: AbortSignal): Promise<void> {
   if (context.isNamespaceChosen) return
   const elsewhere = await context.withAdmin((admin) =>
@@ -39,7 +42,7 @@ export async function refuseUnnamedNamespace(context: Context, signal?: AbortSig
   throw new CliError('NAMESPACE_NOT_NAMED', `name the namespace: ${detail.elsewhere}`, detail)
 }
 
-/** The other namespaces that have this database, or any. */
+/** Returns the other namespaces that have this database, or that have any database if none is given. */
 export function namespacesWithDatabase(context: Context, database?: number): Promise<string[]> {
   const asked = { op: 'sequence.databases', limit: 1, ...(database !== undefined && { database }) } as const
   return otherNamespacesWith(
@@ -48,7 +51,7 @@ export function namespacesWithDatabase(context: Context, database?: number): Pro
   )
 }
 
-/** Only those that the user may see. It is a hint, so a search that fails has found nothing. */
+/** Returns a few other namespaces for which `has` is true. They are only a hint, so a failed search is ignored. */
 export async function otherNamespacesWith(
   context: Context,
   has: (reader: Reader, namespace: string) => Promise<boolean>,

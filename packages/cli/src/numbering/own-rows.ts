@@ -5,8 +5,8 @@ import type { DocumentRow } from '@tranca/tool/internal'
 import type { DocumentFiles } from './documents.ts'
 
 /**
- * Leaves out the rows of other sequences. A column `sequence` may also be the ERP's own, such as the position of an item. So a
- * cell counts only if it is the name of a sequence and not just digits.
+ * Yields a report's rows without those of other sequences. A column `sequence` may also be an item's position, so a row
+ * is left out only if its cell names a known sequence and is not just digits.
  */
 export async function* ownRows(
   session: Requester,
@@ -15,7 +15,7 @@ export async function* ownRows(
   onLeftOut: (count: number) => void,
 ): AsyncGenerator<readonly DocumentRow[]> {
   let names: ReadonlySet<string> | undefined
-  // A sequence whose counters were removed still has its documents.
+  // Also look up names without a counter, because a removed sequence may still have documents in the report.
   const withoutCounters = new SequenceNames(session)
   for await (const rows of input.read()) {
     if (rows[0]?.sequence === undefined) {

@@ -11,7 +11,7 @@ const patterns: Readonly<Record<NonNullable<SequenceSpec['reset']>, RegExp>> = {
   day: new RegExp(`^\\d{4}-${MONTH}-(0[1-9]|[12]\\d|3[01])$`),
 }
 
-/** Each period has a counter of its own: with a typing error, a command would make one that no document ever reaches. */
+/** Refuses a period that does not fit the sequence. A mistyped one would create a counter that no document uses. */
 export function checkPeriod(
   where: Sentence | string,
   period: string | undefined,

@@ -11,7 +11,7 @@ import {
   type NumberingTable,
 } from './table.ts'
 
-// What each line of a table would do to the counters of a cluster. Nothing here asks the cluster.
+// A counter in the cluster, with its last number.
 
 export interface Counter extends CounterScope {
   readonly name: string
@@ -25,15 +25,15 @@ export interface Defined {
   readonly period: string
 }
 
-/** `behind`: the cluster has passed the number already. */
+/** How a line of the file compares with its counter. `behind` means that the counter has passed that number already. */
 export type Difference = 'new' | 'forward' | 'same' | 'behind'
 
 export interface Planned extends NumberingLine {
-  /** `last`, with the width of the sequence. */
+  /** The line's last number, padded with zeros to the sequence's width. */
   readonly value: string
   readonly now: string | undefined
   readonly difference: Difference
-  /** Of a sequence that does not exist yet. */
+  /** The definition for a sequence that does not exist yet, and undefined for an existing one. */
   readonly spec: SequenceSpec | undefined
 }
 
@@ -59,7 +59,7 @@ export function withLibraryCounters(table: NumberingTable, counters: readonly Co
       )
       throw complaint('ambiguous', { line: line.line, name: line.name, first, second })
     }
-    // A counter with a key of its own has no company.
+    // An AdvPL counter that was drawn with an explicit key has no company, so the line's company is dropped for it.
     const moved = { ...line, name: found.name, company: found.company && (line.company || found.company) }
     return existing.has(counterKey(line)) ? [line, moved] : [moved]
   })
@@ -67,7 +67,8 @@ export function withLibraryCounters(table: NumberingTable, counters: readonly Co
 }
 
 /**
- * @param width of new sequences whose lines do not show one
+ * Works out what each line of a table would do to its counter. It does not ask the cluster.
+ * @param width the width of new sequences whose lines do not show one
  * @throws Error that names the first line that does not fit its sequence
  */
 export function planOf(
@@ -97,7 +98,7 @@ export function planOf(
   })
 }
 
-/** All companies and branches of a new sequence share one definition. */
+/** Derives a new sequence's definition from all its lines, because its companies and branches share one. */
 function specOf(lines: readonly NumberingLine[], usualWidth: number): SequenceSpec {
   const most = (of: (line: NumberingLine) => number) =>
     lines.reduce((max, line) => Math.max(max, of(line)), 0)
@@ -109,7 +110,7 @@ function specOf(lines: readonly NumberingLine[], usualWidth: number): SequenceSp
   if (word !== undefined && !lines.some(({ last }) => /[A-Z]/.test(last) && /\d/.test(last))) {
     throw complaint('onlyLetters', { line: word.line, last: word.last })
   }
-  // 2026, 2026-11 or 2026-11-21.
+  // The period's form gives the reset: `2026` is yearly, `2026-11` monthly, and `2026-11-21` daily.
   const parts = lines[0]!.period.split('-').filter(Boolean).length
   return {
     kind: 'gapless',
@@ -129,7 +130,7 @@ function checkFit(
   if (hasLetters && digits === 'decimal') {
     throw complaint('hasLetters', { line, last, name })
   }
-  // A spreadsheet cuts no zeros from a value with letters.
+  // A value with letters must have the full width, because spreadsheets cut leading zeros only from pure numbers.
   if (last.length > width || (hasLetters && last.length < width)) {
     throw complaint('otherWidth', { line, last, length: last.length, name, width })
   }

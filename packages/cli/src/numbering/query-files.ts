@@ -6,16 +6,16 @@ import { Exit, failed, usage } from '../errors.ts'
 
 export const STDIN = '-'
 
-/** A file, or a pipe. */
+/** An opened file or pipe that a command reads. */
 export interface Input {
-  /** How messages name it. */
+  /** The input's name in messages: its path, or `stdin`. */
   readonly label: string
   readonly stats: Stats
   readonly isPipe: boolean
   readonly chunks: AsyncIterable<Uint8Array>
 }
 
-/** @param file `-` is standard input */
+/** Opens a file, or standard input if `file` is `-`. */
 export function openInput({ texts }: Context, file: string = STDIN): Input {
   if (file === STDIN && process.stdin.isTTY) throw usage(texts.get('reconcile.noInput'))
   async function* chunks(): AsyncGenerator<Uint8Array> {
@@ -33,10 +33,10 @@ export function unreadable(label: string, error: unknown): Error {
   return error instanceof FileError || error instanceof Exit ? error : failed(label, error)
 }
 
-/** The output of a query tool. */
+/** Reads rows from a file or pipe with the output of a query tool such as `psql`. */
 export class QueryFile<Column extends string> {
   readonly label: string
-  /** What is known of the output once it has been read. */
+  /** The parser, which knows after reading whether the output was complete. */
   readonly output: QueryOutput<Column>
   readonly #input: Input
 

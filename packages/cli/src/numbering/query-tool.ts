@@ -30,15 +30,16 @@ export class QueryTool {
       windowsHide: true,
     })
     const code = (error as NodeJS.ErrnoException | undefined)?.code
-    // A tool that cannot connect ends before it has read its input.
+    // EPIPE only means that the tool has ended before reading its input, as when it cannot connect.
+    // Its stderr says why.
     if (error !== undefined && code !== 'EPIPE') throw this.failure(error.message)
     if (stderr.trim() !== '') this.#lastError = stderr
     return stdout
   }
 
   /**
-   * A whole number from 0 to 2^40; undefined: the query has failed. Each tool prints titles, borders and counts in its own way, so
-   * the query adds a number that marks the result.
+   * Runs a query for a whole number up to 2^40, and returns undefined if it fails.
+   * Each tool formats its output in its own way, so the query adds a large constant by which the result is found.
    */
   selectNumber(select: string): number | undefined {
     const output = this.run([
@@ -48,7 +49,7 @@ export class QueryTool {
     return found === null ? undefined : Number(found[0]) - 777_000_000_000_000
   }
 
-  /** An error with what the tool has said. */
+  /** Returns an error that quotes the query tool's last message. */
   failure(said = this.#lastError): Error {
     const text = printable(said.trim().replace(/\s+/g, ' ').slice(0, SHOWN_LENGTH_MAX))
     return usage(

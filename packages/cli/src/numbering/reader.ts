@@ -1,6 +1,6 @@
 import type { Reader, Requester } from '@tranca/client/internal'
 
-/** Reading needs no session, so a person may take any time for the questions. */
+/** Returns a reader for one namespace that uses no session, so nothing expires while a person answers questions. */
 export function readerIn(admin: Reader, namespace: string): Requester {
   return { namespace, request: admin.request.bind(admin) as Requester['request'] }
 }

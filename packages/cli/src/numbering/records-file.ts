@@ -9,8 +9,8 @@ export const RECORDS_FORMAT = 'tranca removal 1'
 const PARTS_MAX = 1_000
 
 /**
- * Where the records go. The file of an interrupted removal has the only records of what is gone already, so the rest gets a file
- * beside it: `FILE.2`, `FILE.3`.
+ * Returns an unused path for a removal's records. A continued removal gets `FILE.2`, `FILE.3` and so on, because the
+ * first file has the only records of what is already gone.
  */
 export function freeRecordsPath(file: string, isContinued: boolean): string {
   for (let part = 1; part <= (isContinued ? PARTS_MAX : 1); part += 1) {
@@ -20,10 +20,10 @@ export function freeRecordsPath(file: string, isContinued: boolean): string {
   throw new CliError('FILE_EXISTS', `${file} exists`, { file })
 }
 
-/** Writes a new file, and returns its SHA-256 when it is on the disk. It asks for the first text only when the file is open. */
+/** Writes a new file, flushes it, and returns its SHA-256. It starts reading `texts` only after the file is open. */
 export async function writeRecords(path: string, texts: AsyncIterable<string>): Promise<string> {
   const hash = createHash('sha256')
-  // A run that is killed must not leave a file that looks like the records of something.
+  // Write under a temporary name, so that a killed run leaves no incomplete file that looks like the records.
   const partial = `${path}.partial`
   const file = await open(partial, 'w')
   try {
@@ -40,7 +40,7 @@ export async function writeRecords(path: string, texts: AsyncIterable<string>): 
   await file.close()
   if (existsSync(path)) throw new CliError('FILE_EXISTS', `${path} exists`, { file: path })
   await rename(partial, path)
-  // Windows cannot open a folder.
+  // Flush the folder too, except on Windows, which cannot open one.
   if (process.platform !== 'win32') {
     const folder = await open(dirname(path), 'r')
     await folder.sync().finally(() => folder.close())

@@ -1,13 +1,13 @@
 import type { ResultOf, Session } from '@tranca/client'
 import { RECORDS_FORMAT, writeRecords } from './records-file.ts'
 
-// The steps of a removal. Each holds one page at a time.
+// Selects what `sequence remove` or `namespace remove` removes.
 
 export interface Removal {
-  /** With `*` at its end: all that begin like this. */
+  /** The sequence's name. A final `*` selects all sequences whose names begin with the rest. */
   readonly name: string
   readonly before?: string
-  /** Patterns, too. The sequences stay. */
+  /** Patterns for the company and branch. With them, only counters are removed, and their sequences stay. */
   readonly scope?: { readonly company: string; readonly branch: string }
   readonly isTenant: boolean
 }
@@ -18,11 +18,11 @@ const counted = ['sequences', 'counters', 'gaps', 'semaphores', 'databases'] as 
 type Counts = Record<(typeof counted)[number], number>
 
 export interface RemovalPlan extends Counts {
-  /** The first few. */
+  /** The first few names of the sequences that would be removed. */
   readonly names: readonly string[]
   /** When a gapless counter last issued a new number. */
   readonly drawnMs?: number
-  /** `closed`: an earlier run has begun. `removed`: one has finished. */
+  /** The removal's state: `open`, `closed` if an earlier run has begun it, or `removed` if one has finished it. */
   readonly state: string
 }
 
@@ -30,7 +30,10 @@ type Reader = Pick<Session, 'request' | 'namespace'> & { readonly id?: number }
 
 const NAMES_MAX = 5
 
-/** @throws RefusedError `removalRefused` at the first obstacle */
+/**
+ * Counts what a removal would remove.
+ * @throws RefusedError `removalRefused` at the first obstacle
+ */
 export async function planRemoval(reader: Reader, removal: Removal): Promise<RemovalPlan> {
   const counts = noCounts()
   const names = new Set<string>()
@@ -52,7 +55,7 @@ export async function applyRemoval(
 ): Promise<Counts & { readonly digest: string }> {
   const counts = noCounts()
   let closed: ResultOf<'sequence.close'> | undefined
-  // A file that cannot be made must not leave anything closed, so this runs when it is open.
+  // Closes the counters, and yields their records. It runs only once the file is open, so a wrong path closes nothing.
   async function* lines(): AsyncGenerator<string> {
     closed = await session.request({ op: 'sequence.close', ...removal })
     onStep('closed')

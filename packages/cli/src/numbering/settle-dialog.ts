@@ -16,15 +16,15 @@ import { commandLines, declareAdvice } from './command-lines.ts'
 import { STDIN } from './query-files.ts'
 import { wrapped } from './wrapped.ts'
 
-/** Without a yes to one of these, the list is not used, so later questions are pointless. */
+/** The questions that need a yes for the document list to be used. After a no, further questions are pointless. */
 const DECISIVE: ReadonlySet<Question['code']> = new Set(['gone', 'ours', 'complete', 'absent'] as const)
 const LINE_WIDTH = 80
 
-/** What `sequence reconcile --settle` shows and asks. */
+/** Prints the plan of `sequence reconcile --settle`, and asks its questions. */
 export class SettleDialog {
   readonly #context: Context
   readonly #limit: number
-  /** Undefined: nobody can be asked. */
+  /** Asks the user at the terminal. It is undefined in a script. */
   readonly #ask: ((question: string) => Promise<string>) | undefined
 
   constructor(context: Context, limit: number, isScript: boolean) {
@@ -38,9 +38,8 @@ export class SettleDialog {
   }
 
   /**
-   * Plans, and asks one question after the other. An empty answer leaves a question open.
-   *
-   * @returns `typed`: what the person has answered, as values of `--answer`
+   * Makes the settlement's plan, asking one question after the other. An empty answer leaves a question open.
+   * @returns `typed` has the person's answers, as values for `--answer`
    */
   async plan(
     facts: SettlementFacts,
@@ -87,7 +86,7 @@ export class SettleDialog {
     return { plan, answers, typed }
   }
 
-  /** Undefined: the person does not know, or nobody can be asked. */
+  /** Asks one question of the settlement. Returns undefined if the person does not know, or if there is no terminal. */
   async answerTo(
     question: SettlementLine & Pick<Question, 'takes' | 'about'>,
     causes: readonly SettlementLine[] = [],
@@ -125,8 +124,9 @@ export class SettleDialog {
   }
 
   /**
+   * Prints what the settlement has left open, its unanswered questions, and the commands with which to go on.
    * @param given the answers with which the plan was made
-   * @param again gives the words that repeat this call, without its answers to these questions
+   * @param again returns the arguments that repeat this run, without its answers to the given questions
    */
   showRest(
     plan: SettlementPlan,
@@ -148,7 +148,7 @@ export class SettleDialog {
     }
     const now = questionsOf(plan, facts)
     const all = this.canAsk ? now : [...now, ...followUps(now, facts, given)]
-    // The answer to a sign against the list decides which questions follow.
+    // If the document list seems wrong, show only the first question, because its answer decides which ones follow.
     const questions = all.slice(0, refusals.some(({ code }) => code !== 'unproven') ? 1 : this.#limit)
     for (const question of questions) {
       this.#write('\n')
@@ -169,7 +169,7 @@ export class SettleDialog {
       unknown.filter((one) => !questions.includes(one)).flatMap(({ about }) => about),
     )
     const asksLatest = questions.some(({ code }) => code === 'latest')
-    // The printed command can settle everything, so a script is shown the other ways only after a no.
+    // The printed command can settle everything, so a script is shown the alternatives only after it has answered no.
     if (!this.canAsk && asksLatest && unknown.length === 0 && facts.documents === undefined) {
       this.say('settle.ifUnsure')
       return
@@ -211,7 +211,7 @@ export class SettleDialog {
     return this.#context.texts.phrase(settlementText(line))
   }
 
-  /** A person must see the plan beside its question, also if standard output goes elsewhere. */
+  /** Prints to stderr if questions are asked, so that the user sees the plan even if standard output is redirected. */
   #write(text: string): void {
     const { io, out } = this.#context
     if (this.canAsk) io.stderr.write(text)
@@ -219,7 +219,10 @@ export class SettleDialog {
   }
 }
 
-/** Documents are better than a number from memory. So that is asked only after a no, or of a counter that was named, or that a list has left held. */
+/**
+ * Returns the questions to ask now. A held counter's last number is asked for only as a last resort: after a no, for a
+ * named sequence, or after a document list has left the counter held.
+ */
 function questionsOf(
   { questions, open }: SettlementPlan,
   { documents, selection }: SettlementFacts,

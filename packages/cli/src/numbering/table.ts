@@ -10,16 +10,16 @@ export interface CounterScope {
   readonly branch: string
 }
 
-/** One counter, as a table says it. */
+/** One line of an imported table of counters. */
 export interface NumberingLine extends CounterScope {
   readonly line: number
   readonly name: string
   readonly period: string
   /** The largest number in use. A spreadsheet may have cut its zeros. */
   readonly last: string
-  /** Digits of the numbers, if the table has such a column, or if letters or zeros before the number show them. */
+  /** The width of the numbers, from a column of the table, or from a value with letters or leading zeros. */
   readonly width: number | undefined
-  /** If the table has such a column, or if letters show it. */
+  /** The kind of digits, from a column of the table, or `soma1` if the value has letters. */
   readonly digits: SequenceSpec['digits'] | undefined
 }
 
@@ -27,14 +27,14 @@ export interface NumberingTable extends Pick<Columns, 'present' | 'unused' | 'is
   readonly lines: readonly NumberingLine[]
 }
 
-/** What queries and spreadsheets write where they have no value. */
+/** Matches what queries and spreadsheets write for a missing value, such as `NULL` or `#N/A`. */
 const NO_VALUE = /^(\(?null\)?|nulo|nil|none|nan|\\N|#N\/[AD]|#\w+[!?]|#{3,})$/i
-/** `99E001` is a number of the ERP; a spreadsheet writes a sign or a decimal separator. */
+/** Matches a number that a spreadsheet has put in exponent form, such as `1,2E+11`. The ERP's `99E001` is not one. */
 const EXPONENT = /^\d+([.,]\d+E[+-]?|E[+-])\d+$/i
 const QUOTED_MAX = 40
 
 /**
- * @param needed columns that the table must have
+ * Parses a table of counters that has at least the columns `needed`.
  * @throws Error that names the line and what was expected
  */
 export function readNumberingTable(
@@ -71,7 +71,7 @@ function lineOf({ line, cells }: TableRow<Column>, { isNext, isErp }: Columns): 
   const refuse = (cause: Sentence) => complaint('inLine', { line, cause })
   const { last: number, period } = cells
   const size = cells.width.replace(/[.,]0+$/, '')
-  // Some systems write an accent as a character of its own: the name would be another one.
+  // Normalize the name, because some systems write an accent as a separate character, which would make another name.
   const name = cells.name.normalize('NFC')
   if (name === '') throw refuse(say('noName'))
   for (const column of ['name', 'company', 'branch', 'period', 'last'] as const) {
@@ -116,7 +116,7 @@ function placeOfKey(alias: string, { company, branch: key }: CounterScope): Coun
   return { company: file.slice(3, 5), branch: key.slice(0, -6).split(/[\\/]/)[0]!.trim() }
 }
 
-/** The value before, with the same length. The value is not zero. */
+/** Returns the predecessor of a value that is not zero, with the same length. */
 function before(value: string, base: 10 | 36): string {
   const at = value.search(/[^0]0*$/)
   const digit = (number: number) => number.toString(base).toUpperCase()

@@ -15,12 +15,12 @@ import { type NumberingTable, readNumberingTable } from './table.ts'
 
 // The steps that `sequence import` and `sequence set --file` share: read a table, compare it with the cluster, set counters.
 
-/** Lines between two messages about the progress. */
+/** How many lines of a table are processed between two progress messages. */
 const PROGRESS_STEP = 5_000
 const TOTAL = /^(?:(?:sub|grand )?tota(?:l|is)(?: geral)?|soma|sum):?$/i
 
 export interface NumberingFile extends NumberingTable {
-  /** How messages name the file. */
+  /** The file's name in messages. */
   readonly label: string
 }
 
@@ -42,9 +42,8 @@ export async function listCounters({ namespace }: Context, reader: Reader, prefi
 }
 
 /**
- * Checks every line before anything changes.
- *
- * @param width of new sequences whose lines do not show one
+ * Compares every line of a table with the cluster's counters, and returns the plan. It changes nothing.
+ * @param width the width of new sequences whose lines do not show one
  */
 export async function compare(
   context: Context,
@@ -59,7 +58,7 @@ export async function compare(
   about(file.label, () => checkLookalikes(table, counters))
   const defined = new Map<string, Defined>()
   for (const { name, spec } of counters) if (spec.reset === 'never') defined.set(name, { spec, period: '' })
-  // The list shows neither a sequence without counters nor the current period.
+  // Ask for the remaining sequences one by one: the list lacks sequences without counters, and the current period.
   const unlisted = new Map(
     table.lines.filter(({ name }) => !defined.has(name)).map((line) => [line.name, line]),
   )
@@ -113,10 +112,10 @@ export async function setCounters(
   )
 }
 
-/** No line is to blame for it. */
+/** Returns true if the session has ended, which is not the fault of any line of the file. */
 const isSessionEnd = (error: unknown) => error instanceof SessionLostError || error instanceof ClosedError
 
-/** What `work` finds wrong is a fault of the file. */
+/** Runs `work`, and turns its error into a usage error that names the file. */
 function about<T>(label: string, work: () => T): T {
   try {
     return work()

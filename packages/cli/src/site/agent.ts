@@ -18,8 +18,8 @@ const HOUR_MS = 3_600_000
  */
 const RENEW_BELOW = 2 / 3
 /**
- * The refusal codes that mean that the center (the cluster that lends license units to sites) has no unit to lend at
- * the moment. Any other refusal is reported as an error, after the units of the other products have been fetched.
+ * The refusals which mean that the center has no unit to lend at the moment.
+ * Any other refusal is reported as an error, after the units of the other products have been fetched.
  */
 const SHORTAGE_CODES: readonly string[] = [
   'exhausted',
@@ -30,7 +30,7 @@ const SHORTAGE_CODES: readonly string[] = [
 ] satisfies readonly Cause[]
 
 export interface SiteAgentOptions {
-  /** The connection to the site's own cluster (a site leases its license units from a central cluster). */
+  /** The connection to the site's own cluster. */
   readonly site: Pick<Admin, 'request'>
   /**
    * Opens a new session in the site's own cluster. No session is reused, because an earlier one may have ended, for
@@ -51,7 +51,7 @@ export interface Looked {
   readonly lent: number
   /** The number of license units that the site returned to the center in this round. */
   readonly returned: number
-  /** The products for which the center (the lending cluster) had no more license units to lend in this round. */
+  /** The products for which the center had no more license units to lend in this round. */
   readonly short: readonly number[]
   readonly numbers: TakenNumbers
 }
@@ -166,8 +166,7 @@ export class SiteAgent {
   }
 
   /**
-   * Reports the site's used and returned license units to the center (the cluster that lends them).
-   *
+   * Reports the site's used and returned license units to the center.
    * @returns the center's response, with the units and the number ranges that the site may have
    */
   async #report(center: Session, own: SiteState, issued?: Issued): Promise<Reported> {
@@ -228,8 +227,7 @@ export class SiteAgent {
       return total - aliveOf(own.lent, product).length + (ceilings.get(product) ?? 0) - used
     }
     let fetched: Fetched = { units: [], short: [], mistake: undefined }
-    // This loop always terminates: it repeats only after the center (the lending cluster) has run out of a product, and
-    // that product is not requested again.
+    // This loop ends: it repeats only after the center has run out of a product, which is then not requested again.
     for (;;) {
       const demand = divideDemand(own.lent, roomOf)
       const plans = shares.map((share) => this.#planFor(share, own, lease, demand.get(share.product) ?? 0))

@@ -2,14 +2,14 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { type Admin, TrancaError } from '@tranca/client'
 
 const ROUND_MS = 30_000
-/** Users who sign in together are served by one look. */
+/** How long a site waits before it asks the center, so that one request serves users who sign in together. */
 const GATHER_MS = 250
 
 type Sleep = (ms: number, signal: AbortSignal) => Promise<void>
 
 const sleep: Sleep = (ms, signal) => delay(ms, undefined, { signal }).catch(() => undefined)
 
-/** When a site asks its center: every 30 seconds, and at once if a user finds no unit. */
+/** Decides when a site asks its center for units: every 30 seconds, and at once if a user finds no unit. */
 export class Pace {
   readonly #sleep: Sleep
   #short = new AbortController()
@@ -31,15 +31,15 @@ export class Pace {
     }
   }
 
-  /** A user has found no unit. */
+  /** Ends the wait early, because a user has found no license unit. */
   wake(): void {
     this.#short.abort()
   }
 
   /**
-   * Waits for the next look. While refusals bring no units, as at the site's maximum, the looks become as rare as the rounds.
-   *
-   * @param hasFetched the last look has brought units
+   * Waits until the site should ask its center again.
+   * If refusals keep bringing no units, as at the site's maximum, the pause grows to 30 seconds.
+   * @param hasFetched true if the last request has brought units
    */
   async next(hasFetched: boolean, signal: AbortSignal): Promise<void> {
     if (hasFetched) this.#restMs = GATHER_MS

@@ -10,7 +10,7 @@ import { INSTALLED } from '../installed.ts'
 export interface SiteSettings {
   readonly version: 1
   readonly center: string
-  /** Absolute paths of the copies beside this file. A stored file may also have the paths of the originals. */
+  /** The absolute paths of the credentials for the center. `site join` stores copies beside this settings file. */
   readonly ca?: string
   readonly cert?: string
   readonly key?: string
@@ -33,7 +33,7 @@ export interface CenterOptions {
   readonly config?: string
 }
 
-/** Undefined if the command line names no center. */
+/** Returns a site's settings from the command line, or undefined if `--center` is not given. */
 export function settingsFrom(options: CenterOptions): SiteSettings | undefined {
   if (options.center === undefined) return undefined
   const file = (path: string | undefined) => (path === undefined ? undefined : resolve(path))
@@ -47,7 +47,10 @@ export function settingsFrom(options: CenterOptions): SiteSettings | undefined {
   return { version: 1, center: options.center, ...given, lease: options.lease ?? DEFAULT_LEASE }
 }
 
-/** @throws CliError if this machine has joined no center */
+/**
+ * Reads the settings that `site join` has saved.
+ * @throws CliError if this machine has joined no center
+ */
 export function readSettings(file = SITE_FILE): SiteSettings {
   let text: string
   try {
@@ -60,14 +63,17 @@ export function readSettings(file = SITE_FILE): SiteSettings {
     const settings = JSON.parse(text) as SiteSettings
     if (settings?.version === 1 && typeof settings.center === 'string') return settings
   } catch {
-    // The same complaint as about another file.
+    // Invalid JSON gets the same error below as any other wrong file.
   }
   throw complaint('notSiteFile', { file })
 }
 
 const COPY_SUFFIXES = { ca: '-ca.crt', cert: '.crt', key: '.key', tokenFile: '.token' } as const
 
-/** Also copies the credentials, because the service cannot read files of another user, and people tidy up the originals. */
+/**
+ * Saves a site's settings with copies of its credentials.
+ * The service may be unable to read the originals, and people delete them.
+ */
 export function writeSettings(settings: SiteSettings, file = SITE_FILE): void {
   try {
     const copies = Object.entries(COPY_SUFFIXES).flatMap(([field, suffix]) => {
@@ -89,12 +95,12 @@ export function leaseOf({ lease }: SiteSettings): number {
   throw complaint('leaseRange', { lease, max: LEASE_HOURS_MAX })
 }
 
-/** Asks the center as this context asks the cluster of the site. */
+/** Returns a context whose requests go to the center, and not to the site's own cluster. */
 export function centerOf({ io, texts, timeoutMs }: Context, settings: SiteSettings): Context {
   const { center: addresses, ca, cert, key, tokenFile } = settings
   const files = { ca, cert, key, tokenFile }
   const given = Object.fromEntries(Object.entries(files).filter(([, path]) => path !== undefined))
-  // What the environment says is about the site.
+  // Drop the `TRANCA_` variables, because they describe the site's own cluster and not the center.
   const env = { PATH: io.env.PATH }
   return new Context({ ...io, env }, texts, {
     ...given,

@@ -6,8 +6,8 @@ export type Issued = NonNullable<RequestOf<'site.report'>['issued']>
 type Numbers = ResultOf<'site.report'>['numbers']
 
 /**
- * The lease terms, number ranges and conflicts from a site's last contact with the center (the cluster that lends it
- * license units). The site's cluster stores them for `tranca doctor`.
+ * The lease terms, number ranges and conflicts from a site's last contact with the center.
+ * The site's cluster stores them for `tranca doctor`.
  */
 export class StoredTerms {
   readonly #site: Pick<Admin, 'request'>

@@ -23,10 +23,13 @@ import { type Child, type Job, type Service, Supervisor } from './supervisor.ts'
 import { isOnVolume } from './volume.ts'
 
 const NODE_FILE = join(INSTALLED.config, 'node.yml')
-/** compose.yml mounts its folder. */
+/** The set-up file for `init --config` in a container. compose.yml mounts its folder. */
 const DECLARATION = '/setup/cluster.yml'
 
-/** The command of the container image. Its first process is tini, which passes signals on and collects orphans. */
+/**
+ * Runs `tranca node supervise`, the container image's command.
+ * Its parent is tini, which forwards signals and reaps orphans.
+ */
 export async function supervise(context: Context): Promise<void> {
   const { io, out, texts } = context
   const files = containerFiles(io.env)
@@ -64,12 +67,15 @@ export async function supervise(context: Context): Promise<void> {
   }
 }
 
-/** The settings lie on the same volume as the data, so a member that loses one cannot start anew with the other. */
+/**
+ * Checks the container's volume, and creates the configuration folder on it.
+ * Settings and data share one volume, so a member cannot lose its data and start empty with its old settings.
+ */
 function prepareVolume({ texts }: Context): void {
   const folder = INSTALLED.data
   if (!isOnVolume(folder, readFileSync('/proc/self/mounts', 'utf8')))
     throw usage(texts.get('container.noVolume', { folder }))
-  // The image links /etc/tranca to it. A folder of the host begins empty.
+  // The image links /etc/tranca to this folder. It must be created, because a mounted host folder begins empty.
   const config = join(folder, 'config')
   try {
     accessSync(folder, constants.W_OK)
@@ -99,7 +105,9 @@ function jobsOf({ renewed }: ContainerFiles): Job[] {
   ]
 }
 
-/** A mounted declaration is applied at each start of the container, until that succeeds. */
+/**
+ * Returns the set-up's services. A mounted set-up file is applied at each start of the container, until that succeeds.
+ */
 function setupServices(): Service[] {
   const has = (name: string) => () => existsSync(join(INSTALLED.config, name))
   let isApplied = false
@@ -116,7 +124,7 @@ function setupServices(): Service[] {
   ]
 }
 
-/** Also true in a folder that this user may not read, so that the command reports it. */
+/** Returns true if a file exists, or if its folder is unreadable, so that the command that reads it reports that. */
 function mayExist(file: string): boolean {
   try {
     return statSync(file, { throwIfNoEntry: false }) !== undefined
@@ -126,7 +134,7 @@ function mayExist(file: string): boolean {
 }
 
 function startTranca(args: readonly string[], env: NodeJS.ProcessEnv): Child {
-  // Detached, because Ctrl-C at a terminal would reach the member twice, and it would not hand over.
+  // Detach the child. Otherwise a member would get Ctrl-C twice, and would stop without handing over the leadership.
   const child = spawn(process.execPath, [V8_POOL_OPTION, process.argv[1]!, ...args], {
     env,
     detached: true,

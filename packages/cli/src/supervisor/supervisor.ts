@@ -1,35 +1,38 @@
 import { once } from 'node:events'
 import { exitCodes } from '../exit-codes.ts'
 
-// What systemd and its timers do for the package. The times are those of the units.
+// In a container, the supervisor does the work of systemd and its timers, with the same times as their units.
 
 const LOOK_MS = 200
 const RESTART_MS = 2_000
-/** A wrong configuration, damaged data, and a member that was removed or replaced need a person. Meanwhile the log must stay readable. */
+/**
+ * The pause before a restart that cannot help, as with a wrong configuration or damaged data.
+ * It keeps the log readable until a person comes.
+ */
 const RESTART_SLOWLY_MS = 30_000
 const NEEDS_PERSON: readonly Ending[] = [exitCodes.ok, exitCodes.usage, exitCodes.damaged]
 const JOB_PAUSE_MS = 60_000
 const JOB_MS = 120_000
 
-/** An exit code, a signal, or why the process did not start. */
+/** How a process has ended: an exit code, a signal's name, or the reason why it did not start. */
 export type Ending = number | string
 
 export interface Child {
-  /** Never rejects. */
+  /** Resolves when the child process has ended or has failed to start. It never rejects. */
   readonly ended: Promise<Ending>
   kill(signal: NodeJS.Signals): void
 }
 
 export interface Job {
   readonly args: readonly string[]
-  /** From the start of the member to the first run. */
+  /** The delay between the member's start and the job's first run. */
   readonly firstMs: number
-  /** Asked before each run, so that settings may come later. */
+  /** Returns true if the job should run. It is called before each run, so the job's settings may appear later. */
   isWanted(): boolean
   succeeded?(): void
 }
 
-/** Runs without a time limit whenever it is wanted, also before there is a member. */
+/** A background command that runs without a time limit whenever it is wanted, even before there is a member. */
 export type Service = Omit<Job, 'firstMs'>
 
 export type SupervisorEvent =
@@ -77,7 +80,7 @@ export class Supervisor {
     return isClean
   }
 
-  /** A leader hands over first. After a second call, the member does not wait for that. */
+  /** Stops the member and the jobs. A leader hands over first, unless this is called a second time. */
   stop(): void {
     this.#stopped.abort()
     this.#member?.kill('SIGTERM')
@@ -93,7 +96,7 @@ export class Supervisor {
       this.#member = start(member)
       const ending = await this.#member.ended
       this.#member = undefined
-      // The signal ends a member that has not begun to listen for it.
+      // An end by SIGTERM is clean too, because a member that has just started does not handle the signal yet.
       if (this.#stopped.signal.aborted) return ending === 0 || ending === 'SIGTERM'
       const pauseMs = NEEDS_PERSON.includes(ending) ? RESTART_SLOWLY_MS : RESTART_MS
       report({ kind: 'memberEnded', ending, pauseMs })
@@ -113,7 +116,7 @@ export class Supervisor {
     }
   }
 
-  /** The first failures are often a name that does not resolve yet, so the pause begins short. */
+  /** Keeps a service running. The pause between runs starts short, because early failures are often only slow DNS. */
   async #keep(service: Service): Promise<void> {
     for (let pauseMs = RESTART_MS; await this.#pause(LOOK_MS);) {
       if (!service.isWanted()) continue
@@ -135,14 +138,14 @@ export class Supervisor {
     ])
     this.#stopped.signal.removeEventListener('abort', cancel)
     cancel()
-    // Jobs replace their files in one step, so they can end at any moment.
+    // Killing a job is safe at any moment, because jobs replace their files atomically.
     child.kill('SIGKILL')
     const ending = await child.ended
     if (ending === 0) succeeded?.()
     else if (!this.#stopped.signal.aborted) report({ kind: 'jobFailed', ending, command: args.join(' ') })
   }
 
-  /** Returns false after `stop`. */
+  /** Waits for `ms` milliseconds. Returns false if the supervisor was stopped. */
   async #pause(ms: number): Promise<boolean> {
     const { signal } = this.#stopped
     if (!signal.aborted) await this.#options.pause(ms, signal)

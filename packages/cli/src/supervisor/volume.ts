@@ -19,6 +19,6 @@ function mountOf(folder: string, mounts: string): { place: string; type: string 
     const [, place = '/', type = ''] = line.split(' ')
     return { place: place.replaceAll('\\040', ' '), type }
   })
-  // A later mount hides an earlier one.
+  // Take the last matching mount, because a later mount hides an earlier one.
   return all.findLast(({ place }) => `${folder}/`.startsWith(`${place}/`)) ?? { place: '/', type: '' }
 }

@@ -17,10 +17,10 @@ import { conceal, concealCommand } from './conceal.ts'
 const run = promisify(execFile)
 const LOG_LINES = 20_000
 const LOG_BYTES_MAX = 64 << 20
-/** As many as the cluster keeps. */
+/** The most lines of the cluster's history in a support bundle. */
 const HISTORY_LINES = 1_000
 
-/** What is in the bundle, by the name of the file; a part that failed says why. */
+/** The content of a support bundle by file name. A part that could not be read has the error as its content. */
 export type Parts = Readonly<Record<string, string>>
 
 export async function partsOfCluster(admin: Admin, nowMs: number, texts: Texts): Promise<Parts> {
@@ -62,7 +62,7 @@ export async function partsOfMachine(config: string): Promise<Parts> {
     'log.txt': await orWhy(async () => {
       if (process.platform !== 'win32')
         return (await run('journalctl', journal, { maxBuffer: LOG_BYTES_MAX })).stdout
-      // The service begins a new file at 20 MB.
+      // The log file is small enough to read whole, because the Windows service begins a new one at 20 MB.
       const lines = readFileSync(windowsLogOf(dirname(config)), 'utf8').split('\n')
       return lines.slice(-LOG_LINES).join('\n')
     }),
@@ -70,8 +70,7 @@ export async function partsOfMachine(config: string): Promise<Parts> {
 }
 
 /**
- * Nothing secret leaves the machine: every part goes through `conceal`. The file has its name only when it is whole: nobody
- * sends half of one.
+ * Writes the support bundle, with all secrets removed by `conceal`. The file gets its name only when it is complete.
  */
 export async function writeBundle(file: string, parts: Parts): Promise<void> {
   const work = mkdtempSync(join(tmpdir(), 'tranca-'))
@@ -90,7 +89,7 @@ export async function writeBundle(file: string, parts: Parts): Promise<void> {
   }
 }
 
-/** Its exit code says nothing; what it printed does. */
+/** Throws the reason why `tar` has failed. It is taken from tar's stderr, because the exit code tells nothing. */
 function explainTar(error: ExecFileException & { readonly stderr?: string }, file: string): never {
   if (error.syscall !== undefined) throw error
   if (/no space left/i.test(error.stderr ?? '')) throw new CliError('NO_SPACE', 'tar: no space left')

@@ -1,8 +1,8 @@
 const REMOVED = '(removed)'
 
 /**
- * The text without what could open a door: private keys, tokens and their hashes, passwords, and what a URL may carry
- * besides its address. Names of hosts, users and locks stay.
+ * Removes secrets from a text: private keys, tokens and their hashes, passwords, and the logins and queries of URLs.
+ * Names of hosts, users and locks stay.
  */
 export function conceal(text: string): string {
   return text
@@ -26,21 +26,21 @@ const COMMAND_FIELD = /^([ \t]*)(.*?\bcommand["']?[ \t]*:).*(?:\s*\n\1[ \t]+\S.*
 
 const NAMES = '\\w*(?:password|passwd|secret|token|sha256|apikey|api_key|credential)'
 
-/** A field of YAML or JSON whose name says that its value is secret. Paths of files are not. */
+/** Matches a YAML or JSON field whose name marks it as secret, such as `password`, but not `passwordFile`. */
 const SECRET_FIELD = new RegExp(
   `(["']?\\b${NAMES}["']?\\s*[:=]\\s*)("(?:[^"\\\\\\n]|\\\\.)*"|'[^'\\n]*'|[^\\s,}\\]]+)`,
   'gi',
 )
-/** Alone in a line of YAML, its value has blanks and commas, too. */
+/** Matches a YAML line with only a secret field, whose unquoted value may contain spaces and commas. */
 const SECRET_LINE = new RegExp(`^([ \\t]*(?:- )?${NAMES}:[ \\t]+)(?![[{]).+$`, 'gim')
-/** Its value is in the lines below, which are further to the right. */
+/** Matches a secret YAML field whose value is a block of indented lines. */
 const SECRET_BLOCK = new RegExp(
   `^([ \\t]*)((?:- )?${NAMES}:[ \\t]+)[|>].*(?:\\n(?:\\1[ \\t]+.*|[ \\t]*$))*`,
   'gim',
 )
 
 function quoted(value: string): string {
-  // A list or a map begins here: its fields speak for themselves.
+  // Keep the start of a list or a map. Its inner fields are concealed by their own names.
   if (/^([[{]|-$)/.test(value)) return value
   const [first = ''] = value
   return /["']/.test(first) ? `${first}${REMOVED}${first}` : REMOVED

@@ -1,4 +1,4 @@
-/** Texts about the vendor's service, in English. */
+/** The English texts about the vendor's activation service. */
 export const activationEn = {
   'say.keyQuantity': '{name}: {from} → {to}',
   'say.clusterMark': 'Mark of this cluster: {mark}. It tells it from a copy, at the portal.',

@@ -1,6 +1,6 @@
 import { catalog } from '@tranca/tool/sentences'
 
-/** What is wrong with a command line, or with a file that it names. */
+/** The English texts of errors in a command line, or in a file that it names. */
 const en = {
   missing: '{flag}: missing',
   onlyWith: '{flag}: only with {other}',

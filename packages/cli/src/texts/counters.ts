@@ -1,4 +1,4 @@
-/** Which counter, namespace and offset a command means, and numbers whose programs have ended. */
+/** The texts about choosing a counter, namespace and UTC offset, and about numbers whose programs have ended. */
 export const countersEn = {
   'option.newCounter':
     'create the counter, although the sequence has only counters of other companies or branches',

@@ -1,4 +1,4 @@
-/** `sequence databases`, and what other commands say of the numbers that a table lacks. */
+/** The texts of `sequence databases`, and of other commands about the numbers that a database's table lacks. */
 export const databasesEn = {
   'help.sequence.databases': 'Show the databases that record numbers, and what their tables lack',
   'argument.acceptedSequence':

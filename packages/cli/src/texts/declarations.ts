@@ -1,4 +1,4 @@
-/** Why gaps cannot be declared to the tax authority, by the rule of a `DeclarationError`. */
+/** The texts that say why gaps cannot be declared to the tax authority, one for each `rule` of a `DeclarationError`. */
 export const declarationsEn = {
   'declaration.state': "--uf: '{value}', expected a state, such as SP, or its IBGE code, such as 35",
   'declaration.cnpj': "--cnpj: '{value}', expected 14 characters with right check digits",

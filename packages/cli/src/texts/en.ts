@@ -739,7 +739,7 @@ export const en = {
   'word.struck': 'struck',
   'word.unlisted': 'not listed',
 
-  // --- talk ---
+  // --- messages ---
   'say.backedUp':
     "{file}: {size} bytes, from '{member}', up to index {index} of incarnation {incarnation}. The file was read back and checked.",
   'say.serviceInstalled': 'The service {name} was started, and starts with Windows. Its log: {file}',
@@ -1117,7 +1117,6 @@ export const en = {
     'Warning: no member has a hardlock that this key lists. After the installation, no new licenses would be given. Plug one in first.',
 
   // --- errors, by code ---
-  // Over HTTP, for people without a command line: in place of the same cause below.
   'cause.fileRefused':
     'Line {line}, {name} {value}: {reason}. Other lines may have been applied. Correct this line and run the same command again.',
   'cause.USAGE': '{message}',

@@ -19,7 +19,9 @@ export class Texts extends Wording<TextKey> {
   }
 }
 
-/** `--lang`, TRANCA_LANG, then what the environment says (LC_ALL, LC_MESSAGES, LANG); English if nothing fits. */
+/**
+ * Chooses the language by `--lang`, TRANCA_LANG, LC_ALL, LC_MESSAGES or LANG, in that order. The default is English.
+ */
 export function chooseLanguage(
   args: readonly string[],
   env: Readonly<Record<string, string | undefined>>,
@@ -30,7 +32,7 @@ export function chooseLanguage(
   return said !== undefined && /^pt\b|^pt[_-]/i.test(said) ? 'pt-BR' : 'en'
 }
 
-/** Help must be in the right language already, so this option is read before all others. */
+/** Finds the value of `--lang` before the command line is parsed, because the help must be built in that language. */
 function optionValue(args: readonly string[]): string | undefined {
   for (const [at, arg] of args.entries()) {
     if (arg === '--') return undefined

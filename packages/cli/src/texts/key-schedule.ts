@@ -1,4 +1,4 @@
-/** Keys that wait for their day, and extra units. */
+/** The texts about license keys that begin later, and about extra units. */
 export const keyScheduleEn = {
   'say.keyWaits': 'Key {serial} takes over by itself on {day}, with these changes:',
   'say.keyInstalledWaiting': 'Key {serial} is installed, and waits until {day}.',

@@ -1,4 +1,4 @@
-/** The commands that read the tables `tranca_numbers`. */
+/** The texts of the commands that read exports of the table `tranca_numbers`. */
 export const numberTablesEn = {
   'option.numberTables':
     'release held counters of all namespaces by the table tranca_numbers: one file for each database, or - for a pipe; each is the output of SELECT * FROM tranca_numbers, with its count of rows',

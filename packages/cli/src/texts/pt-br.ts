@@ -753,7 +753,7 @@ export const ptBr: Readonly<Record<TextKey, string>> = {
   'word.struck': 'baixado',
   'word.unlisted': 'não consta',
 
-  // --- conversa ---
+  // --- mensagens ---
   'say.backedUp':
     "{file}: {size} bytes, de '{member}', até o índice {index} da encarnação {incarnation}. O arquivo foi relido e conferido.",
   'say.serviceInstalled': 'O serviço {name} foi iniciado e inicia junto com o Windows. O log dele: {file}',

@@ -1,6 +1,6 @@
 import { catalog } from '@tranca/tool/sentences'
 
-/** Finished sentences of code that has no catalog, such as Commander. */
+/** Translations of the English sentences that come from code without a catalog, such as Commander. */
 const en = {
   unknownOption: "unknown option '{name}'",
   similarOption: "unknown option '{name}'\n(Did you mean {similar}?)",

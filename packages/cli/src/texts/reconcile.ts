@@ -1,4 +1,4 @@
-/** `sequence reconcile`, and what other commands say of holes and periods. */
+/** The texts of `sequence reconcile`, and of other commands about gaps and periods. */
 export const reconcileEn = {
   'help.sequence.reconcile': "Compare with the ERP's documents, and put numbers right",
   'argument.documents':

@@ -1,4 +1,4 @@
-/** The removal of sequences, periods and tenants. */
+/** The texts about the removal of sequences, periods and tenants. */
 export const removalEn = {
   'help.sequence.remove': 'Remove sequences, or close and remove their old periods',
   'help.namespace': 'Namespaces: one for each tenant or environment',

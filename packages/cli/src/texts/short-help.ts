@@ -1,4 +1,4 @@
-/** The first help pages. Each text fits one line of 80 columns, beside the name of its command. */
+/** The texts of the short help pages. Each fits one line of 80 columns, beside the name of its command. */
 export const shortHelpEn = {
   'heading.mainCommands': 'Main commands:',
   'group.licenses': 'Licenses:',

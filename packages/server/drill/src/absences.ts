@@ -19,7 +19,8 @@ export class Absences {
     for (const absence of this.#all) if (working.includes(absence.member)) absence.toMs ??= nowMs
     for (const member of this.#working) {
       if (working.includes(member) || this.#all.length >= limits.eventsMax) continue
-      // A lost leader has been away since the sessions stopped getting answers. The new leader notices it later.
+      // A failed leader counts as away since the sessions stopped getting answers, which is before the new leader
+      // notices.
       const id = status.members.find(({ name }) => name === member)?.id
       const backMs = this.#all.findLast((absence) => absence.member === member)?.toMs ?? 0
       const loss = silences.findLast(({ before, after }) => before === id && after !== id)

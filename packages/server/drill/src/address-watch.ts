@@ -31,7 +31,7 @@ export class AddressWatch {
   readonly #patienceMs: number
   #loadEndMs = Number.POSITIVE_INFINITY
 
-  /** @param patienceMs the silence after which the drill no longer waits for an address */
+  /** @param patienceMs how long an address may stay silent before the drill counts it as dead */
   constructor(endpoints: readonly Endpoint[], load: Load, watch: ClusterWatch, patienceMs: number) {
     this.#load = load
     this.#watch = watch
@@ -116,7 +116,8 @@ export class AddressWatch {
     const load = this.#load
     const triedMs = load.now()
     one.triedMs = triedMs
-    // The sessions notice a fault first. The address's silence began with theirs, unless the address has answered since.
+    // The drill's sessions notice a fault first.
+    // So an address counts as silent since they are, or since its last answer.
     one.sinceMs ??= Math.max(one.answeredMs, triedMs - load.silentMs)
     if (!(await one.endpoint.isServed(signal))) return
     one.answeredMs = load.now()
@@ -125,7 +126,7 @@ export class AddressWatch {
     one.sinceMs = undefined
   }
 
-  /** Each new connection costs the leader a TLS handshake, so connections are frequent only around a fault. */
+  /** Returns the pause between new connections. It is short only around a fault, because each costs a TLS handshake. */
   #intervalMs(one: Watched): number {
     const { fastMs, slowMs } = limits.reconnect
     const { silentMs, sinceSilenceMs } = this.#load

@@ -8,7 +8,7 @@ interface Bucket {
   maxMs: number
 }
 
-/** What has become of the requests that were due in one period. */
+/** The counts and delays of the requests that were due in one period. */
 class Tally {
   /** The time from when each request was due until it was answered or given up. */
   readonly delays = new Histogram()

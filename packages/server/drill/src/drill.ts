@@ -149,16 +149,16 @@ async function measure(options: DrillOptions, run: Run): Promise<Measured> {
   const absences = new Absences(watch.status)
   const noteStatus = () => {
     absences.note(watch.status, load)
-    // Further silences under the same leader may have followed the one in which it took over.
+    // Search the silences from the latest back, because more may have followed the one in which the leader took over.
     for (const silence of load.log.silences.toReversed()) {
       if (silence.after !== watch.status.node) return
-      // A leader's proof counts as long as the wait for it is no longer than an acceptable silence.
+      // A new leader's late hardlock proof still counts, if it has taken no longer than an acceptable silence.
       const isInTime = silence.hardlock === 'notProved' && load.now() - silence.fromMs <= maxSilenceMs
       if (silence.hardlock === 'unknown' || isInTime) silence.hardlock = watch.hardlock
     }
   }
   const ended = new AbortController()
-  // Each open connection to a given address listens to this signal.
+  // Allow any number of listeners, because each open connection to a tested address listens to this signal.
   setMaxListeners(0, ended.signal)
   const following = Promise.all([watch.follow(ended.signal, noteStatus), addresses.follow(ended.signal)])
   let wasReady = false
@@ -279,7 +279,7 @@ async function causeFaults(options: DrillOptions, { load, trials }: Run): Promis
   if (mode === 'capacity') return raiseRate(load, durationMs, signal)
   if (mode === 'planned') await trials.planned()
   if (command !== undefined) await trials.commanded(command.run, command.trials, durationMs)
-  // A timer also runs while the drill's process is suspended, and the drill's clock does not.
+  // Wait by the drill's own clock. A timer would also count the time in which this process was suspended.
   while (trials.reason === undefined && load.now() < durationMs && !signal.aborted)
     await pause(durationMs - load.now(), signal)
   return []

@@ -59,8 +59,8 @@ export const limits = {
   /** After the user's command for causing a fault has exited, the drill waits this long to observe that fault. */
   faultWaitMs: 10_000,
   /**
-   * The duration that the drill sets when it drains a member (makes it hand over the leadership, as before
-   * maintenance). The cluster then ends the drain by itself, so a killed drill leaves no member drained.
+   * The duration that the drill sets when it drains a member.
+   * The cluster then ends the drain by itself, so a killed drill leaves no member drained.
    */
   drainMs: 30_000,
   /** The most steps that the search for the capacity takes. */

@@ -165,7 +165,7 @@ export class Load {
       const owner = lane.idle.pop()!
       const task = ROUND[this.#turn++ % ROUND.length]!
       const locks = Math.max(limits.locks, limits.locksPerTask * this.#running.size)
-      // The task takes its first place in the schedule before it returns.
+      // The new task's first request takes a due time from the schedule before this call returns.
       const running = task({ ...this.#clientOf(lane, owner), locks })
       this.#track(
         this.#attempt(running).then((outcome) => {
@@ -178,7 +178,9 @@ export class Load {
     }
   }
 
-  /** Waits for a place in the schedule, and returns its time. After the end of the load, there may be none. */
+  /**
+   * Waits until the next request is due, and returns that due time. After the load has ended, it may return undefined.
+   */
   async #whenDue(): Promise<number | undefined> {
     if (!this.#schedule.isEmpty || this.#stopping.signal.aborted) return this.#schedule.take()
     return new Promise((resolve) => this.#early.push(resolve))

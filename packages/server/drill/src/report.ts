@@ -49,8 +49,8 @@ export interface DrillReport extends Figures {
   /** The highest rate that was kept in the mode `capacity`, or 0. It is null if the cluster's limit was not reached. */
   readonly capacity: number | null
   /**
-   * What the drill left in the cluster and could not undo: its test namespace, or a member that it has drained (barred
-   * from leading). The next drill tries again to remove the namespace, and a drain expires by itself.
+   * What the drill left in the cluster and could not undo: its test namespace, or a member that it has drained.
+   * The next drill tries again to remove the namespace, and a drain expires by itself.
    */
   readonly leftBehind: readonly Leftover[]
   /** The namespaces of earlier drills that this run has removed. */
@@ -129,10 +129,7 @@ export interface Silence {
   readonly lengthMs: number
   readonly oldLeader: string | null
   readonly newLeader: string | null
-  /**
-   * Whether the new leader has proved that it has its hardlock (a USB or TPM key that the license requires). `none`
-   * means that the cluster requires no hardlock.
-   */
+  /** Whether the new leader has proved that it has its hardlock. `none` means that the cluster requires no hardlock. */
   readonly hardlock: 'proved' | 'notProved' | 'none' | 'unknown'
 }
 

@@ -19,8 +19,8 @@ export class RollCall {
   #status: NodeStatus
   #marks: Mark[] = []
   /**
-   * The ids of the voting members that were allowed to lead when the drill began. After a restart, such a member counts
-   * as ready only once it has proved its hardlock (license hardware) again, and so may lead again.
+   * The ids of the voting members that were allowed to lead when the drill began.
+   * After a restart, such a member counts as ready only once it has proved its hardlock again.
    */
   readonly #candidates: ReadonlySet<number>
 

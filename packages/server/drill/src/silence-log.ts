@@ -13,7 +13,7 @@ export interface LoggedSilence {
 /** The list of silences (periods without answers) of all sessions. Overlapping periods are merged into one silence. */
 export class SilenceLog {
   readonly silences: LoggedSilence[] = []
-  /** The number of silences (periods without answers) so far, including those that were dropped from the full list. */
+  /** The number of silences so far, including those that were dropped from the full list. */
   count = 0
   readonly #minMs: number
 
@@ -37,8 +37,8 @@ export class SilenceLog {
       return
     }
     this.count++
-    // When the list of silences (periods without answers) is full, drop the shortest one, because the longest one
-    // decides whether the drill passes.
+    // When the list of silences is full, drop the shortest one, because the longest one decides whether the drill
+    // passes.
     if (this.silences.length >= limits.eventsMax) {
       const lengths = this.silences.map(lengthOf)
       this.silences.splice(lengths.indexOf(Math.min(...lengths)), 1)

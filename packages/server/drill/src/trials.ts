@@ -115,8 +115,8 @@ export class Trials {
     const { addresses, admin, load, watch } = this.#context
     if (!(await this.#whenHealthy())) return false
     if (addresses.hasDeadAddress) return true
-    // Skip a member that an administrator has drained (taken out of leadership) meanwhile. The drill ends each of its
-    // own drains afterwards, and would thereby undo the administrator's.
+    // Skip a member that an administrator has drained meanwhile.
+    // The drill ends each of its own drains afterwards, and would thereby undo the administrator's.
     if (watch.status.members.some((member) => member.id === id && member.drained)) return true
     const atMs = load.now()
     const request = admin.request({ op: 'member.drain', id, forMs: limits.drainMs })

@@ -57,7 +57,7 @@ export function judge(
   const longestMs = Math.max(0, ...[...silences, ...addressSilences].map(({ lengthMs }) => lengthMs))
   if (longestMs <= maxSilenceMs && longestMs + evidence.longestSuspensionMs > maxSilenceMs)
     reasons.push({ code: 'suspended' })
-  // The damage says more exactly why the cluster did not become healthy.
+  // True if a missing member or hardlock already explains why the cluster did not become healthy.
   const isExplained = damage.away.length + damage.withoutHardlock.length > 0
   reasons.push(...others.filter(({ code }) => !(code === 'notHealthy' && isExplained)))
   const hasFailed = reasons.some(({ code }) => failures.some((failure) => failure === code))

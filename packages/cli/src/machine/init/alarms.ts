@@ -11,7 +11,10 @@ import { usage } from '../../errors.ts'
 import { ALARM_CA_FILE, ALARM_FILE } from '../cluster-settings.ts'
 import { listOf, type SetupOptions } from '../options.ts'
 
-/** The checked texts of alarm.yml and its authority, by their names; undefined if the options name nobody to tell. */
+/**
+ * Returns the validated content of alarm.yml and its CA file, by file name.
+ * Returns undefined if the options name no alarm receiver.
+ */
 export async function alarmFilesOf(
   context: Context,
   options: SetupOptions,
@@ -45,7 +48,7 @@ export async function alarmFilesOf(
   return { [ALARM_FILE]: text, ...authority }
 }
 
-/** A failure does not stop the rest: the member runs, and `tranca doctor` is BAD until a delivery works. */
+/** Sends a test alarm. A failure is only a warning, and `tranca doctor` reports it until a delivery works. */
 export async function tryAlarms(connected: Context, folder: string, own: Config): Promise<void> {
   const file = join(folder, ALARM_FILE)
   if (!(await testAlarms(connected, { own, settings: readSettings(file) })))

@@ -36,15 +36,15 @@ import { ownPlace, placesOf, virtualAddressOf } from './places.ts'
 
 const isWindows = process.platform === 'win32'
 
-/** The folders of this call. */
+/** The folders that `tranca init` writes to. */
 interface Folders {
   readonly config: string
   readonly data: string
-  /** The authority, and all certificates that it has signed. */
+  /** The folder with the certificate authority and all certificates that it has signed. */
   readonly certificates: string
 }
 
-/** What the members of one call have in common. */
+/** The settings that all members of the new cluster share. */
 interface Common {
   readonly cluster: string
   readonly isSecure: boolean
@@ -54,7 +54,7 @@ interface Common {
   readonly balancer?: string | undefined
 }
 
-/** `tranca init` without `--start`: writes a folder for each machine, which the administrator copies there. */
+/** Runs `tranca init` without `--start`: writes a folder for each machine, which the administrator copies there. */
 export async function writeFolders(context: Context, options: InitOptions): Promise<void> {
   const config = resolve(options.dir ?? INSTALLED.config)
   const folders: Folders = {
@@ -65,7 +65,7 @@ export async function writeFolders(context: Context, options: InitOptions): Prom
   await (options.add === undefined ? begin(context, options, folders) : add(context, options, folders))
 }
 
-/** A new cluster: the folder of this machine, and one for each other machine, to be copied there. */
+/** Writes the folders of a new cluster: this machine's, and one to copy to each other machine. */
 async function begin(context: Context, options: InitOptions, folders: Folders): Promise<void> {
   const { io, out, texts } = context
   if (options.cluster === undefined || options.members === undefined) throw complaint('clusterOrAdd')
@@ -82,7 +82,7 @@ async function begin(context: Context, options: InitOptions, folders: Folders): 
   if (folders.config === INSTALLED.config) mustLast(context, folders.data)
   const others = members.filter((member) => member !== self)
   const common = { cluster, isSecure, members, balancer: options.balancer, ...virtualAddress }
-  // This machine comes last: its configuration shows that all are written.
+  // This machine is written last, so that its node.yml proves that all other folders are complete.
   const machines: Machine[] = []
   for (const member of [...others, self]) machines.push(await plan(context, folders, common, member))
   const scope = { hosts: clusterHosts(machines[0]!), permit: permitOf(options) }
@@ -122,7 +122,7 @@ async function begin(context: Context, options: InitOptions, folders: Folders): 
   progress.end()
 }
 
-/** One more member of the cluster of this machine. */
+/** Runs `tranca init --add`: writes the folder of one more member of this machine's cluster. */
 async function add(context: Context, options: InitOptions, folders: Folders): Promise<void> {
   const [host, second] = hostList('--add', options.add)
   if (host === undefined) throw complaint('addNoHost')
@@ -150,7 +150,7 @@ async function add(context: Context, options: InitOptions, folders: Folders): Pr
   if (resumedId === undefined) {
     const prepared = await preparedFor(folders, host)
     const isItsId = prepared === target || founders.some((each) => each.id === id && each.host === host)
-    // A new id makes another member of the same machine.
+    // A host that was added before needs no change, unless `--id` asks for a new member on that machine.
     if (before.includes(client) && (options.id === undefined || isItsId)) {
       if (prepared !== undefined) await mustBeAsGiven(context, prepared, options, 'add')
       return context.out.data({ changed: false, host, folder: prepared }, () =>
@@ -161,7 +161,7 @@ async function add(context: Context, options: InitOptions, folders: Folders): Pr
     mustBeNew([join(target, 'node.yml')])
   }
   const { balancer, cluster, tls, virtualAddress } = config
-  // As on this machine, where somebody may have chosen another disk.
+  // Without `--data`, the new member gets this machine's data folder, which may be on a specially chosen disk.
   const data =
     options.data === undefined && basename(config.data) === 'data' ? dirname(config.data) : folders.data
   const common = {
@@ -182,7 +182,7 @@ async function add(context: Context, options: InitOptions, folders: Folders): Pr
   await progress.begin(identity, id)
   await write(context, folders, { addresses, authority, machine, target })
   if (own !== undefined) rewriteFile(file, own)
-  // So that this machine's commands find the cluster when its own member is down.
+  // Add the new address to connection.json, so that commands here find the cluster while this member is down.
   writeWhole(connection, connectionText(addresses, tls && folders.config), 0o644)
   context.out.data({ changed: true, ...member, folder: target }, () => {
     sayData(context, data)
@@ -192,7 +192,7 @@ async function add(context: Context, options: InitOptions, folders: Folders): Pr
   progress.end()
 }
 
-/** The newest folder that was written for this machine, unless it was deleted. */
+/** Returns the newest folder that `tranca init` has prepared for a host, or undefined if none is left. */
 async function preparedFor({ config }: Folders, host: string): Promise<string | undefined> {
   const { loadConfig } = await import('@tranca/node')
   const others = join(config, 'others')
@@ -203,12 +203,12 @@ async function preparedFor({ config }: Folders, host: string): Promise<string | 
     .filter((folder) => existsSync(join(folder, 'node.yml')))
     .findLast((folder) => {
       const own = ownMemberOf(loadConfig(join(folder, 'node.yml'))).client
-      // An added member that listens at all addresses is the last one that its commands know.
+      // A member that listens at a wildcard has its real address as the last one in its connection.json.
       return (isWildcard(own) ? knownAddresses(join(folder, 'connection.json'), []).at(-1) : own) === client
     })
 }
 
-/** The cluster has decided these options. */
+/** Refuses options of `init --add` that contradict the existing cluster's configuration. */
 function mustFitCluster(
   context: Context,
   options: InitOptions,
@@ -228,7 +228,7 @@ function mustFitCluster(
     if (isOther) throw complaint('notAsCluster', { flag, file })
 }
 
-/** Without TLS, a member listens at no address that was not asked for. */
+/** Plans one member's files. Without TLS, the member never listens at a wildcard address instead of its host. */
 async function plan(
   { out }: Context,
   folders: Folders,
@@ -257,9 +257,9 @@ interface Wanted {
 
 async function write({ io }: Context, folders: Folders, wanted: Wanted): Promise<void> {
   const { addresses, authority, machine, target } = wanted
-  // For all other machines, with their keys: only for its owner.
+  // Only the owner may read the parent folder, because it has the private keys of all other machines.
   if (target !== folders.config) mkdirSync(dirname(target), { recursive: true, mode: 0o700 })
-  // Both certificates are also kept with the authority, where `tranca cert renew` finds them.
+  // The member's and the administrator's certificates are also kept beside the authority, for `tranca cert renew`.
   const certify = async (member: CertifiedMember) => {
     const [kept, own] = [certificateFiles(folders.certificates), memberFiles(target)]
     const time = { nowMs: io.now(), days: DAYS }
@@ -272,13 +272,16 @@ async function write({ io }: Context, folders: Folders, wanted: Wanted): Promise
     writePair(own.node, node)
     writePair(own.admin, { cert: readGiven('certs', admin.cert), key: readGiven('certs', admin.key) })
   }
-  // The file of a former member would keep this one from founding its cluster.
+  // Delete a former member's `node.founded`, which would keep this one from founding its cluster.
   const { foundedFileOf } = await import('@tranca/node/internal')
   rmSync(foundedFileOf(join(target, 'node.yml')), { force: true })
   await writeMember(machine, { addresses, certify, target })
 }
 
-/** One that lies there without a configuration is of an interrupted run: machines may have their folders already. */
+/**
+ * Creates the cluster's certificate authority, or reuses that of an interrupted run, because other machines may already
+ * have certificates from it.
+ */
 async function authorityFor(
   cluster: string,
   { certificates }: Folders,
@@ -292,21 +295,21 @@ async function authorityFor(
   return makeAuthority(cluster, { nowMs, days: AUTHORITY_DAYS }, scope)
 }
 
-/** Members on more than one machine speak over a network: in plain text only if somebody says so. */
+/** Returns true if the cluster uses TLS. That is the default unless all members are on loopback addresses. */
 function securityOf({ insecure, tls }: InitOptions, members: readonly MemberLocation[]): boolean {
   if (insecure && tls) throw complaint('oneOfThem', { flags: '--tls and --insecure' })
   return !insecure && (tls === true || members.some(({ host }) => !isLoopback(addressOf(host, PORTS.client))))
 }
 
-/** Of the members so far, also of those that were added. */
+/** Returns the client addresses of all members so far, including those that `init --add` put into connection.json. */
 function knownAddresses(file: string, members: readonly MemberLocation[]): string[] {
   const known = installedConnection({ TRANCA_CONNECTION: file })?.addresses ?? []
   return [...new Set([...known, ...members.map((member) => memberAt(member).client)])]
 }
 
 /**
- * One that no member has, as far as the files here tell. The cluster refuses one that was used before. The folders of others
- * are deleted after a while; the addresses of all who were added stay.
+ * Returns a member id that is unused according to this machine's files.
+ * It also counts the known addresses, because the folders that were prepared for other machines may have been deleted.
  */
 function nextId(
   { config }: Folders,
@@ -326,7 +329,7 @@ function folderFor({ config }: Folders, name: string): string {
   return join(config, 'others', name)
 }
 
-/** The unit of the packages lets a member write where its data usually is. */
+/** Prints advice for an unusual data folder, because the systemd unit may write only to the usual one. */
 function sayData({ out }: Context, data: string): void {
   if (!isWindows && data !== INSTALLED.data) out.say('say.initData', { data })
 }

@@ -40,7 +40,7 @@ const PASSWORD_BYTES = 15
 const PORT_MIN = 1_024
 const PORT_MAX = 65_535
 
-/** An option, and the one that it needs. */
+/** Pairs of options, of which the first needs the second. */
 const needs = [
   ['license', 'vendorKey'],
   ['passwordFile', 'user'],
@@ -53,13 +53,15 @@ const needs = [
 
 const notesSchema = z.object({
   authority: secretsSchema.shape.authority,
-  /** The recovery file and the folders of clients: they did not exist when the command began. */
+  /**
+   * The paths of the recovery file and the clients' folders. This run has created them, so a repeat may replace them.
+   */
   outputs: z.array(z.string()),
-  /** What was given or answered. */
+  /** The options of the run, including the answers that the user has typed. */
   options: z.custom<StartOptions>((value) => typeof value === 'object' && value !== null),
 })
 
-/** The options of a run that was interrupted on this machine. A member is refused here, before any question. */
+/** Returns the options of an interrupted `tranca init` on this machine. Throws if the machine is a member already. */
 export function interruptedOptions(context: Context, { dir }: StartOptions): StartOptions | undefined {
   const progress = new Progress(context, resolve(dir ?? INSTALLED.config), 'start', notesSchema)
   progress.mustBeOpen()
@@ -67,8 +69,8 @@ export function interruptedOptions(context: Context, { dir }: StartOptions): Sta
 }
 
 /**
- * `tranca init --start`: checks all options, then makes this machine the first member and invites the others. The same
- * options finish a run that was interrupted.
+ * Runs `tranca init --start`: checks all options, makes this machine the first member, and invites the others.
+ * Running it again with the same options finishes an interrupted run.
  */
 export async function startCluster(context: Context, options: StartOptions): Promise<void> {
   const { out } = context
@@ -83,7 +85,7 @@ export async function startCluster(context: Context, options: StartOptions): Pro
   const { connected, isLicenseRefused, progress, result, self } = await createCluster(context, options, {
     invites: places.length > 1,
   })
-  // A machine may have joined with a token of the interrupted run.
+  // Invite only members that have never started, because one may have joined with a token of an interrupted run.
   const { members } = await connected.ask({ op: 'member.list' })
   const others = members
     .filter(({ id, starts }) => id !== self.id && starts === 0)
@@ -95,7 +97,7 @@ export async function startCluster(context: Context, options: StartOptions): Pro
   if (isLicenseRefused) throw new Exit(exitCodes.refused)
 }
 
-/** The checks that need neither a file nor this machine. */
+/** Validates the options of `init` as far as that needs no file and no look at this machine. */
 export function checkedOptions(context: Context, options: StartOptions) {
   if (options.cluster === undefined || options.members === undefined)
     throw usage(context.texts.get('say.initNeedsMembers'))
@@ -107,7 +109,7 @@ export function checkedOptions(context: Context, options: StartOptions) {
   }
 }
 
-/** The member that these options make of this machine. Nothing is written. */
+/** Plans this machine's member from the options of `init`. It writes nothing. */
 export async function planOwnMember(context: Context, options: StartOptions, self: MemberLocation) {
   const { cluster, folder, places } = checkedOptions(context, options)
   const { template, monitor } = templateOf(context, options, { cluster, self })
@@ -121,7 +123,7 @@ export async function planOwnMember(context: Context, options: StartOptions, sel
   return { machine, monitor, vendorKey: vendorKeyOf(context, options) }
 }
 
-/** Where the files that the administrator takes away are written. */
+/** Returns the paths of the recovery file and the clients' folders, which the administrator moves elsewhere. */
 export function outputsOf({ texts }: Context, options: StartOptions) {
   const recoveryFile = resolve(options.recoveryFile ?? `${options.cluster}.recovery`)
   const clients = listOf(options.client).map((name) => ({
@@ -133,9 +135,8 @@ export function outputsOf({ texts }: Context, options: StartOptions) {
 }
 
 /**
- * Makes this machine the first member. The caller ends `progress`.
- *
- * @param invites the port of the join endpoint must be free
+ * Makes this machine the first member of a new cluster. The caller must end the returned `progress`.
+ * @param invites true if machines will join, so that the join port must be free
  */
 export async function createCluster(
   context: Context,
@@ -152,7 +153,7 @@ export async function createCluster(
   progress.mustBeOpen()
   const { machine, monitor, vendorKey } = await planOwnMember(context, options, self)
   const scope = { hosts: clusterHosts(machine), permit: permitOf(options) }
-  // A dongle may be missing after a restart.
+  // Hardlocks are left out of what a repeated run must match, because a dongle may be missing after a restart.
   const identity = [{ ...machine.config, hardlock: undefined }, vendorKey, scope]
   progress.mustOwn(machine, identity)
   if (!progress.isWritten) {
@@ -176,7 +177,7 @@ export async function createCluster(
   if (progress.notes !== undefined) out.say('say.resuming')
   const notes = { authority, outputs: [...before, ...outputs], options: { ...options, recoveryFile } }
   await progress.begin(identity, notes, machine.config.data)
-  // The repeated line may correct a mail server that did not answer.
+  // Write the shared files again in a repeated run, which may have corrected the mail server.
   if (progress.isWritten) writeClusterFiles(folder, files)
   await progress.install(machine, { authority, files }, () => foundAlone(machine.config))
   removeDraftsOf(recoveryFile)
@@ -193,7 +194,7 @@ export async function createCluster(
       session.request({ op: 'user.set', name, role: 'admin', password }),
     )
   }
-  // The cluster can revoke only what it knows.
+  // Record the clients' certificates in the cluster, which can revoke only those that it knows.
   for (const client of clients) {
     const { credential, file } = await credentialOf(client)
     await tryToRecord(connected, credential, file)
@@ -219,7 +220,7 @@ function mustBeComplete({ texts }: Context, options: StartOptions): void {
   }
 }
 
-/** The configuration of all members, and the address of the monitor. */
+/** Returns the node.yml template that all members share, and the monitor's URL. */
 function templateOf(
   { texts }: Context,
   options: StartOptions,
@@ -232,7 +233,7 @@ function templateOf(
   const virtual = virtualAddress?.address.split('/')[0]
   const listening = virtual === undefined ? host : isIPv4(virtual) ? '0.0.0.0' : '::'
   document.setIn(['listen', 'http'], addressOf(listening, port))
-  // Members at loopback addresses share one machine.
+  // Members on loopback addresses share one machine, so each needs its own host for the admin port.
   if (isLoopback(addressOf(host, PORTS.admin)))
     document.setIn(['listen', 'admin'], addressOf(host, PORTS.admin))
   if (options.backupCommand !== undefined) document.setIn(['backup', 'command'], options.backupCommand)
@@ -243,7 +244,7 @@ function templateOf(
   }
 }
 
-/** The text of the vendor's public key, which must have signed the license key. */
+/** Reads the vendor's public key, and checks that it has signed the given license key. */
 function vendorKeyOf({ texts }: Context, { license, vendorKey: file }: StartOptions): string | undefined {
   if (file === undefined) return undefined
   const text = readPem(file)
@@ -260,7 +261,10 @@ function isPublicKey(text: string): boolean {
   }
 }
 
-/** Without a file or a terminal the password is made here, and shown once. */
+/**
+ * Returns the first monitor user's name and password hash.
+ * Without a password file or a terminal, it generates a password, which is returned to be shown once.
+ */
 export async function userOf(context: Context, { passwordFile, user }: StartOptions) {
   if (user === undefined) return undefined
   const name = checkName('--user', user)
@@ -271,7 +275,10 @@ export async function userOf(context: Context, { passwordFile, user }: StartOpti
   return { name, hash: await hashPassword(password), password }
 }
 
-/** A key that the cluster refuses, such as one for a hardlock of a machine that has not joined, does not stop the rest. */
+/**
+ * Installs a license key.
+ * A refusal only warns and returns false, because the key's hardlock may be on a machine that has not joined yet.
+ */
 export async function installLicense(context: Context, file: string): Promise<boolean> {
   const { out, texts } = context
   try {
@@ -280,7 +287,7 @@ export async function installLicense(context: Context, file: string): Promise<bo
     return true
   } catch (error) {
     if (!(error instanceof RefusedError)) throw error
-    // The interrupted run has installed it.
+    // A key that is installed already counts as success, because an interrupted run may have installed it.
     if (error.code === 'keyReplayed') {
       const { serial, validity } = await context.ask({ op: 'key.show' })
       out.say('say.keyInstalled', { serial, state: out.word(validity.state) })

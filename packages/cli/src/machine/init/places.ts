@@ -8,7 +8,7 @@ import { findOwn } from '../host-names.ts'
 import { interfaceFor } from '../network.ts'
 import { type InitOptions, listOf } from '../options.ts'
 
-/** The machine that runs this: as `--id` says, else the one whose address it has. */
+/** Returns the member that this machine is to become: the one that `--id` names, or else the one with its address. */
 export async function ownPlace(
   context: Context,
   options: InitOptions,
@@ -20,7 +20,7 @@ export async function ownPlace(
   throw complaint('noOwnAddress', { count: members.length })
 }
 
-/** The members of `--members`, with what `--places` and `--witness` declare of them. */
+/** Parses `--members`, and adds to each member what `--places` and `--witness` say about it. */
 export function placesOf(
   list: string,
   options: Pick<InitOptions, 'places' | 'witness'> = {},

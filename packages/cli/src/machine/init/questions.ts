@@ -26,9 +26,9 @@ type Field =
 
 interface Question {
   readonly field: Field
-  /** It is asked only if this one has an answer. */
+  /** The question is asked only if this other option has a value. */
   readonly after?: Field
-  /** It is not asked if this one has an answer. */
+  /** The question is skipped if this other option has a value. */
   readonly unless?: Field
   readonly isRequired?: boolean
   /** Throws if the answer is wrong. */
@@ -73,7 +73,7 @@ export async function askOptions(context: Context, given: StartOptions): Promise
   return options
 }
 
-/** The command that has all these answers as options. */
+/** Returns the `tranca init` command line that gives all these answers as options. */
 export function lineOf(options: StartOptions): string {
   const words = Object.entries({ start: true, ...options }).map(([name, value]) =>
     value === true ? flagOf(name) : `${flagOf(name)} ${shellWord(String(value))}`,

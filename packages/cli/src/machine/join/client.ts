@@ -8,13 +8,12 @@ import { addressOf, PORTS } from '../configuration.ts'
 import { answerSchemas, type JoinRequest, joinLimits, readMessage, refusalSchema } from './messages.ts'
 import type { JoinToken } from './token.ts'
 
-/** The authority gives this use only to members. */
+/** The OID of the key usage "TLS server". The authority puts it only into the certificates of members. */
 const SERVER_AUTH = '1.3.6.1.5.5.7.3.1'
 
 /**
- * One request to the member that gave the token. The secret is sent only after that member has shown a certificate of the
- * pinned authority.
- *
+ * Sends one request to the member that has issued the join token.
+ * The token's secret is sent only after that member has shown a certificate of the authority that the token names.
  * @throws CliError with the refusal as its code, `joinOtherCluster`, `joinUnknownHost` or `joinUnreachable`
  */
 export async function askEndpoint<A extends JoinRequest['action']>(
@@ -23,7 +22,7 @@ export async function askEndpoint<A extends JoinRequest['action']>(
   claim?: string,
 ): Promise<z.infer<(typeof answerSchemas)[A]>> {
   const address = addressOf(host, PORTS.join)
-  // This machine knows no authority yet: `isMember` checks the certificate.
+  // This machine trusts no authority yet, so `isMember` checks the certificate in place of TLS.
   const socket = connect({ host, port: PORTS.join, minVersion: 'TLSv1.3', rejectUnauthorized: false })
   const timer = setTimeout(() => socket.destroy(new Error('ETIMEDOUT')), joinLimits.connectionMs)
   try {
@@ -47,7 +46,10 @@ export async function askEndpoint<A extends JoinRequest['action']>(
   }
 }
 
-/** The handshake has proved that the other side has the key of its certificate. No clock is needed for this check. */
+/**
+ * Returns true if the peer has a member's certificate from the authority whose fingerprint begins with `pin`.
+ * Dates are not checked, so a wrong clock does not matter.
+ */
 function isMember(socket: TLSSocket, pin: string): boolean {
   const { issuerCertificate: issuer, raw } = socket.getPeerCertificate(true)
   if (issuer?.raw === undefined || !fingerprintOf(issuer.raw).startsWith(pin)) return false

@@ -4,7 +4,7 @@ import { repeated } from '../../repeated.ts'
 import { type Declared, declaredOf } from '../configuration.ts'
 import { connectedTo } from '../service.ts'
 
-/** Tells the cluster what the options of `join` say of this machine's member, which runs. */
+/** Sends the `--place` and `--witness` of `tranca join` to the cluster, once this machine's member runs. */
 export async function declareOwn(
   context: Context,
   folder: string,

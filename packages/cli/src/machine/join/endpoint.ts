@@ -19,17 +19,17 @@ const LOOK_MS = 500
 type Settings = Awaited<ReturnType<typeof readClusterSettings>>
 
 /**
- * Answers machines that join with a token, and those that have the secret of a declared set-up. It is a process of its
- * own, because it hands out the authority's key, which the node's user cannot read.
+ * The server that answers joining machines, which prove themselves with a join token or the set-up secret.
+ * It runs in a separate process, because it hands out the authority's key, which the member's user cannot read.
  */
 export class JoinEndpoint {
   readonly #context: Context
   readonly #folder: string
   readonly #invitations: Invitations
   readonly #setup: SetupStore
-  /** Unknown tokens by the address that showed them. */
+  /** How many unknown join tokens each IP address has sent. */
   readonly #failures = new Map<string, number>()
-  /** The end of the last invitation, when the failures were last forgotten. */
+  /** The end of the latest invitation. When it changes, the counts of unknown tokens are reset. */
   #endsMs = 0
 
   constructor(context: Context, folder: string) {
@@ -39,7 +39,7 @@ export class JoinEndpoint {
     this.#setup = new SetupStore(folder)
   }
 
-  /** @param isWanted by default, until the last invitation of this member has ended or was deleted */
+  /** Listens while `isWanted` is true: by default, until this member's last invitation has ended or was deleted. */
   async serve(
     host: string,
     isWanted = () => this.#context.io.now() < this.#invitations.endsMs,
@@ -57,10 +57,10 @@ export class JoinEndpoint {
     plain.on('error', () => plain.destroy()).once('close', () => clearTimeout(timer))
     let isProbe = () => false
     try {
-      // Read for each connection: certificates and settings may have changed since the start.
+      // Read the key and the settings for each connection, because they may have changed since the start.
       const key = this.#setup.read('identity')?.key
       const member = await this.#member().catch((error: unknown) => {
-        // A machine that can give no token still reports its state.
+        // A machine that is not a member yet has no settings, but with the set-up secret it still reports its state.
         if (key === undefined) throw error
       })
       const options = {
@@ -78,7 +78,7 @@ export class JoinEndpoint {
         : this.#handleToken(message, from, member!.settings)
       socket.resume().end(`${JSON.stringify(answer)}\n`)
     } catch (error) {
-      // A probe only opens the port.
+      // Do not log a connection that has sent nothing, such as a port check.
       if (!isProbe()) this.#log(from, (error as Error).message)
       plain.destroy()
     }
@@ -105,7 +105,7 @@ export class JoinEndpoint {
     return answer
   }
 
-  /** Nothing here waits, so two machines cannot both redeem one token. */
+  /** Answers a request with a join token. It is synchronous, so two machines cannot both redeem one token. */
   #answer({ action, claim, secret }: JoinRequest, from: string, { secrets, template }: Settings): JoinAnswer {
     const { endsMs } = this.#invitations
     if (endsMs !== this.#endsMs) this.#failures.clear()

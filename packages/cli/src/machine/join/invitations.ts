@@ -7,19 +7,22 @@ import { syncFolder } from '../files.ts'
 import { memberSchema } from './messages.ts'
 
 const schema = z.object({
-  /** The member that the new machine becomes. */
+  /** The id of the member that the new machine becomes. */
   id: z.int(),
   members: z.array(memberSchema),
   generation: z.int().optional(),
   endsMs: z.number(),
   isUsed: z.boolean(),
-  /** Digest of the claim of the machine that has used it. */
+  /** The digest of the random `claim` with which a machine has redeemed the token. */
   usedBy: z.string().optional(),
 })
 
 type Invitation = z.infer<typeof schema>
 
-/** The invitations that a member has given: one file each, which only root can read. Its name is the hash of the secret. */
+/**
+ * The join invitations that a member has issued.
+ * Each is a file that only root can read, named by the hash of its secret.
+ */
 export class Invitations {
   readonly #folder: string
 
@@ -28,7 +31,9 @@ export class Invitations {
     this.#folder = join(config, 'invitations')
   }
 
-  /** Cancels earlier invitations for the same member: two machines must not become one member. */
+  /**
+   * Saves an invitation, and cancels earlier ones for the same member, so that two machines cannot become one member.
+   */
   add(secret: string, invitation: Invitation): void {
     for (const file of this.#files()) if (read(file)?.id === invitation.id) rmSync(file, { force: true })
     this.save(secret, invitation)
@@ -36,7 +41,7 @@ export class Invitations {
 
   save(secret: string, invitation: Invitation): void {
     writeWhole(this.#fileOf(secret), JSON.stringify(invitation), 0o600)
-    // A token that was used stays used after a power cut.
+    // Flush the folder, so that a used token stays used after a power cut.
     syncFolder(this.#folder)
   }
 
@@ -44,7 +49,7 @@ export class Invitations {
     return read(this.#fileOf(secret))
   }
 
-  /** When the last one ends; 0 if there is none. */
+  /** The time at which the last invitation expires, or 0 if there is none. */
   get endsMs(): number {
     return Math.max(0, ...this.#files().map((file) => read(file)?.endsMs ?? 0))
   }
@@ -59,7 +64,7 @@ export class Invitations {
   }
 }
 
-/** A file that is gone or damaged invites nobody. */
+/** Reads an invitation. Returns undefined if its file is missing or damaged. */
 function read(file: string): Invitation | undefined {
   try {
     return schema.parse(JSON.parse(readFileSync(file, 'utf8')))

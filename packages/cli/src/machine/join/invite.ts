@@ -29,7 +29,7 @@ import { formatToken, type JoinToken, PIN_SIZE, SECRET_SIZE } from './token.ts'
 const START_MS = 60_000
 const POLL_MS = 100
 
-/** A member that a machine is to become. With a host: a new member, or one whose new machine has another address. */
+/** A member to invite. `host` is given for a new member, or for one whose new machine has another address. */
 interface Wanted {
   readonly name: string
   readonly host?: string | undefined
@@ -42,7 +42,10 @@ export interface Invited {
   readonly endsMs: number
 }
 
-/** Gives a token for each, and returns when this machine accepts them. New members become learners first. */
+/**
+ * Issues a join token for each member, and returns once this machine accepts the tokens.
+ * New members are added to the cluster as learners first.
+ */
 export async function invite(
   context: Context,
   folder: string,
@@ -71,7 +74,7 @@ export async function invite(
   return given.map(({ token, ...member }) => ({ ...member, token: formatToken(token), endsMs }))
 }
 
-/** Where the join endpoint of a member with this host listens. */
+/** Returns the host at which a member listens for joining machines: its peer wildcard if it has one, else `host`. */
 export function endpointHost({ listen: { peer } }: Config, host: string): string {
   return peer !== undefined && isWildcard(peer) ? listenerOf(peer).host : host
 }
@@ -82,8 +85,8 @@ export function showInvitations({ out }: Context, invitations: readonly Invited[
 }
 
 /**
- * The members as they will be. The files of this machine name them from now on. A machine that replaces another one
- * gets the next generation.
+ * Adds the invited members to the cluster and to this machine's files, and returns the new list of members.
+ * A machine that replaces another one gets the next generation.
  */
 async function membersWith(
   context: Context,
@@ -117,7 +120,7 @@ async function membersWith(
   }
   const file = join(folder, 'node.yml')
   const document = parseDocument(readText(file, { comments: true }))
-  // Before the cluster changes: two members at one address are refused here.
+  // Validate the new list before the cluster is changed. This refuses two members at one address.
   setMembers(document, members)
   await parseUnwritten(document.toString(), file)
   for (const [at, { name, peer, client }] of members.entries())
@@ -140,14 +143,14 @@ async function membersWith(
   return { members, generations: new Map(generations) }
 }
 
-/** Starts the endpoint, unless the one of an earlier invitation still runs. */
+/** Starts the process that answers joining machines, unless that of an earlier invitation still runs. */
 async function openEndpoint(folder: string, token: JoinToken, host: string): Promise<void> {
   const untilMs = performance.now() + START_MS
   for (let isStarted = false; ; isStarted = true) {
     try {
       return void (await askEndpoint(token, 'preview'))
     } catch (error) {
-      // A waiting machine with the secret has got a newer token meanwhile.
+      // The token may be canceled already, because a machine with the set-up secret has fetched a newer one.
       const isUnknown = error instanceof CliError && error.code === 'joinTokenUnknown'
       if (isUnknown && new Invitations(folder).find(token.secret) === undefined) return
       const isClosed = error instanceof CliError && error.detail.reason === 'ECONNREFUSED'
@@ -158,7 +161,7 @@ async function openEndpoint(folder: string, token: JoinToken, host: string): Pro
   }
 }
 
-/** Reads `n2` and `n4=10.0.0.4`. */
+/** Parses the members to invite, such as `n2` and `n4=10.0.0.4`. */
 export function wantedOf({ texts }: Context, words: readonly string[]): Wanted[] {
   const items = words.flatMap((word) => word.split(','))
   const wanted = items.map((item) => {

@@ -20,7 +20,7 @@ import { repeatedJoin } from './repeat.ts'
 import { type JoinToken, parseToken } from './token.ts'
 
 const CLAIM_BYTES = 16
-/** This machine signs its certificate by its own clock. */
+/** The most that a joining machine's clock may differ from the member's, because it dates its own certificate. */
 const CLOCK_DIFFERENCE_MAX_MS = 86_400_000
 
 export interface JoinOptions extends MachineOptions {
@@ -31,14 +31,14 @@ export interface JoinOptions extends MachineOptions {
 
 const notesSchema = z.object({
   claim: z.string(),
-  /** Digests of what was given. */
+  /** Digests of the token and the options, by which a repeated `tranca join` is recognized. */
   line: z.object({ token: z.string(), options: z.string() }),
   declared: memberSchema.pick({ place: true, witness: true }).optional(),
 })
 
 type Notes = z.infer<typeof notesSchema>
 
-/** `tranca join`. On a member, the same line changes nothing. */
+/** Runs `tranca join`. Repeating the same command on a member changes nothing. */
 export async function joinCluster(context: Context, options: JoinOptions, given?: string): Promise<void> {
   const { out } = context
   const folder = resolve(options.dir ?? INSTALLED.config)
@@ -86,7 +86,7 @@ export async function becomeMember(context: Context, options: JoinOptions, given
 }
 
 function tokenOf({ texts }: Context, text = ''): JoinToken {
-  // Terminals and mail programs break long lines.
+  // Remove white space from the token, because terminals and mail programs break long lines.
   const token = parseToken(text.replace(/\s/g, ''))
   if (token === undefined) throw usage(texts.get('say.tokenDamaged'))
   return token
@@ -100,7 +100,7 @@ interface Installation extends MachineOptions {
   readonly token: JoinToken
 }
 
-/** Every check comes before the token is used up. */
+/** Checks this machine, redeems the join token, and writes the member. A failed check leaves the token unused. */
 async function install(
   context: Context,
   { declared, line, progress, token, ...options }: Installation,
@@ -108,7 +108,7 @@ async function install(
   const { io, out, texts } = context
   const claim = progress.notes?.claim ?? randomBytes(CLAIM_BYTES).toString('hex')
   const { nowMs, ...offer } = await askEndpoint(token, 'preview', claim).catch((error: unknown) => {
-    // The endpoint ends with its last token.
+    // The inviting member stops listening when its last token expires, so report an expired token then.
     const isClosed = error instanceof CliError && error.code === 'joinUnreachable'
     throw isClosed && io.now() >= token.endsMs
       ? new CliError('joinTokenExpired', 'the token has expired')
@@ -121,7 +121,7 @@ async function install(
   )
   const machine = await planMachine(context, { ...options, ...offer, members })
   const { cluster, data, id } = machine.config
-  // The empty directory of an interrupted run also serves a newer token.
+  // The token is not part of the run's identity, so an interrupted join can be finished with a newer token.
   const identity = { cluster, data, id }
   progress.mustOwn(machine, identity)
   await checkMachine(context, machine)
@@ -129,6 +129,6 @@ async function install(
   if (progress.notes !== undefined) out.say('say.resuming')
   await progress.begin(identity, { claim, line, declared }, data)
   const secrets = await askEndpoint(token, 'redeem', claim)
-  // A repaired directory never founds a cluster, and votes only when it has caught up.
+  // `repairNode` makes an empty data directory that never founds a cluster, and votes only once it has caught up.
   await progress.install(machine, secrets, () => repairNode(machine.config))
 }

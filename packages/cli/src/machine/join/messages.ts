@@ -11,7 +11,7 @@ export const joinLimits = {
   connectionsMax: 32,
   requestSizeMax: 256,
   answerSizeMax: 4 * 1024 * 1024,
-  /** Unknown tokens from one address, after which it is refused until the next invitation. */
+  /** How many unknown tokens one IP address may send before it is refused until the next invitation. */
   failuresMax: 10,
   addressesMax: 1_024,
 } as const
@@ -19,7 +19,7 @@ export const joinLimits = {
 export const requestSchema = z.object({
   action: z.enum(['preview', 'redeem']),
   secret: z.string().regex(/^[0-9a-f]+$/),
-  /** Random, and kept by the machine that joins: with it, that machine alone may use the token again. */
+  /** A random value that the joining machine keeps. With it, only that machine can use the token a second time. */
   claim: z.string().min(32).optional(),
 })
 
@@ -50,7 +50,10 @@ export const answerSchemas = {
 export type JoinRequest = z.infer<typeof requestSchema>
 export type JoinAnswer = z.infer<typeof refusalSchema | (typeof answerSchemas)[JoinRequest['action']]>
 
-/** @throws Error if the line is too long, no JSON, or the connection ends before it does */
+/**
+ * Reads one line of JSON from a socket.
+ * @throws Error if the line is too long, is not JSON, or is cut off
+ */
 export async function readMessage(socket: Duplex, sizeMax: number): Promise<unknown> {
   const chunks: Buffer[] = []
   let size = 0
@@ -62,7 +65,7 @@ export async function readMessage(socket: Duplex, sizeMax: number): Promise<unkn
     try {
       return JSON.parse(Buffer.concat(chunks).toString())
     } catch {
-      // The cause is left out: it may quote a secret.
+      // The parser's error is dropped, because it may quote a secret.
       throw new Error('a message that is no JSON')
     }
   }

@@ -12,9 +12,8 @@ import { declareOwn } from './declare-own.ts'
 import { parseToken } from './token.ts'
 
 /**
- * Brings back a machine that was away during a restore. Its configuration stays, and its data is set aside.
- *
- * @returns false if this is no such machine: only a member that has met the restored cluster knows that its data is outdated
+ * Brings back a member that was away during a restore. Its configuration stays, and its data is set aside.
+ * @returns false unless the member has met the restored cluster, and so knows that its data is outdated
  */
 export async function rejoin(
   context: Context,
@@ -34,7 +33,7 @@ export async function rejoin(
   const isHere = config.members.every((member) => member.id !== id || member.peer === peer)
   if (id !== config.id || !isHere || (offer.generation ?? 0) > generation)
     throw usage(texts.get('say.rejoinOther', { name, peer }))
-  // This machine has the secrets, but nobody else may use the token afterwards.
+  // Redeem the token only to use it up. This machine has the cluster's secrets already.
   await askEndpoint(token, 'redeem')
   const { repairNode } = await import('@tranca/node')
   const { revokedIn } = await import('@tranca/node/internal')
@@ -60,7 +59,7 @@ async function outdatedMember(file: string): Promise<Config | undefined> {
     const config = loadConfig(file)
     return (await readSource(config.data)).supersededBy === undefined ? undefined : config
   } catch {
-    // The member runs, or its files are missing or damaged. The ordinary join says what to do then.
+    // The member is running, or its files are missing or damaged. An ordinary join reports those cases.
     return undefined
   }
 }

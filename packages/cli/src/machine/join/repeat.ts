@@ -11,7 +11,10 @@ import { mustBeAsGiven } from '../repeat.ts'
 import { askEndpoint } from './client.ts'
 import type { JoinToken } from './token.ts'
 
-/** `tranca join` on a member. @throws CliError unless the token is a spent one of its cluster, and the options are in force */
+/**
+ * Checks a `tranca join` on a machine that is a member already.
+ * @throws CliError unless the token is a used or expired one of its cluster, and the options match its settings
+ */
 export async function repeatedJoin(
   context: Context,
   folder: string,
@@ -27,7 +30,7 @@ export async function repeatedJoin(
     ![current, next].some((pair) => pair && fingerprintOf(pair.cert).startsWith(token.pin))
   )
     throw usage(context.texts.get('setup.otherAuthority', { name, cluster: config.cluster }))
-  // A token that still works is not the one that this machine has used.
+  // A token that is still valid cannot be the one with which this machine has joined, so it is refused.
   const offer = context.io.now() < token.endsMs && (await askEndpoint(token, 'preview').catch(() => false))
   if (offer) mustBeBare(context, folder, 'say.joinAfterRestore')
   const { data, interface: device, place, tpm, witness } = options

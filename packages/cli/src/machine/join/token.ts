@@ -2,13 +2,13 @@ import { createHash } from 'node:crypto'
 
 /** What a new machine needs to find its cluster, to recognize it, and to prove that it was invited. */
 export interface JoinToken {
-  /** Of the member that gave the token. */
+  /** The host of the member that has issued the token. */
   readonly host: string
-  /** The beginning of the authority's fingerprint, hexadecimal. */
+  /** The beginning of the certificate authority's fingerprint, in hexadecimal. */
   readonly pin: string
-  /** Hexadecimal. */
+  /** The random secret that proves the invitation, in hexadecimal. */
   readonly secret: string
-  /** In whole seconds. */
+  /** The time at which the token expires. The token's text keeps only whole seconds. */
   readonly endsMs: number
 }
 
@@ -19,7 +19,7 @@ const END_AT = PIN_SIZE + SECRET_SIZE
 const HOST_AT = END_AT + 4
 const CHECK_SIZE = 2
 
-/** One word, in base64url: pin, secret, end (seconds, 32 bits), host, and a checksum against errors in copying. */
+/** Encodes a join token as one base64url word: pin, secret, expiry (32-bit seconds), host, and a checksum. */
 export function formatToken({ endsMs, host, pin, secret }: JoinToken): string {
   const end = Buffer.alloc(HOST_AT - END_AT)
   end.writeUInt32BE(Math.floor(endsMs / 1_000))
@@ -27,7 +27,7 @@ export function formatToken({ endsMs, host, pin, secret }: JoinToken): string {
   return PREFIX + Buffer.concat([body, checksum(body)]).toString('base64url')
 }
 
-/** @returns undefined if the text is no token, or was not copied exactly */
+/** Decodes a join token. Returns undefined if the text is not one, or was not copied exactly. */
 export function parseToken(text: string): JoinToken | undefined {
   const body = Buffer.from(text.slice(PREFIX.length), 'base64url').subarray(0, -CHECK_SIZE)
   if (body.length <= HOST_AT) return undefined

@@ -9,7 +9,7 @@ import type { MemberReport } from './survey.ts'
 //   3. It drops the old one, as soon as all members show certificates of the new one.
 // The other members follow when their renewal reads the notices.
 
-/** What this member shall keep, after what the members say; `kept` itself if there is no step to take. */
+/** Returns this member's authorities after its next step of a change, or `kept` itself if no step is due. */
 export function follow(config: string, kept: KeptAuthority, members: readonly MemberReport[]): KeptAuthority {
   const notices = members.flatMap(({ certificates }) => readNotice(certificates?.renewal, kept) ?? [])
   const { current, isSwitched, next } = kept
@@ -43,7 +43,7 @@ export function withoutNext(kept: KeptAuthority, members: readonly MemberReport[
   return members.filter((member) => !hasIt(member)).map(({ name }) => name)
 }
 
-/** The members that have not completed the change. */
+/** Returns the names of the members that have not completed the change of authority. */
 export function unfinished(kept: KeptAuthority, members: readonly MemberReport[]): string[] {
   const newest = fingerprintOf((kept.next ?? kept.current).cert)
   const isDone = ({ certificates }: MemberReport) =>
@@ -56,7 +56,7 @@ export function clientsOf(authority: string, members: readonly MemberReport[]): 
   const fingerprint = fingerprintOf(authority)
   const all = members
     .flatMap(({ certificates }) => certificates?.clients ?? [])
-    // Each member renews the certificate of its own administrator.
+    // Skip the built-in administrator, whose certificate each member renews by itself.
     .filter(({ name, role }) => name !== 'admin' || role !== 'admin')
     .sort((a, b) => a.seenMs - b.seenMs)
   const last = new Map(all.map((each) => [`${each.role} ${each.name}`, each]))

@@ -13,9 +13,8 @@ import type { MemberReport } from './survey.ts'
 const HANDSHAKE_MS = 10_000
 
 /**
- * All hosts that a new authority must permit: those of the configuration, and those in the certificates of the members,
- * which keep their names when they change to it.
- *
+ * Returns all hosts that a new authority must permit: those in the configuration, and those in the members'
+ * certificates, which are issued again with the same names.
  * @param config the folder of the member's configuration
  */
 export async function hostsInUse(
@@ -33,18 +32,21 @@ export async function hostsInUse(
   ]
 }
 
-/** The hosts in the members' certificates, without the name of the cluster: each authority decides anew about it. */
+/** Returns the hosts in the members' certificates, except the cluster's name, which each authority handles itself. */
 export async function hostsShown(kept: KeptAuthority, members: readonly MemberReport[]): Promise<string[]> {
   const cluster = clusterOfAuthority(new X509Certificate(kept.current.cert))?.toLowerCase()
   const shown = await Promise.all(members.map((member) => hostsShownBy(member, kept)))
   return shown.flat().filter((host) => host.toLowerCase() !== cluster)
 }
 
-/** The port for clients may have a certificate of another authority. The one for members logs each visit of a client. */
+/**
+ * Returns the hosts in one member's certificate. It tries the client port first, because the peer port logs such
+ * visits. The peer port is needed if the client port uses another authority.
+ */
 async function hostsShownBy({ client, name, peer }: MemberReport, kept: KeptAuthority): Promise<string[]> {
   const ours = `${kept.current.cert}${kept.next?.cert ?? ''}`
   for (const address of [client, peer]) {
-    // Nothing is sent, and the signature is checked below.
+    // TLS need not verify the certificate, because nothing is sent and its issuer is checked below.
     const socket = connect({ ...parseAddress(address), rejectUnauthorized: false })
     try {
       await once(socket, 'secureConnect', { signal: AbortSignal.timeout(HANDSHAKE_MS) })

@@ -14,12 +14,12 @@ import { authorityRoom, DAYS, type KeptAuthority, signerOf, writeKeptAuthority }
 import { publishNotice } from './notice.ts'
 
 export interface Update {
-  /** What the member keeps now. */
+  /** The authorities that the member has stored now. */
   readonly kept: KeptAuthority
-  /** What it shall keep; default: the same. */
+  /** The authorities that the member is to store. The default is `kept`. */
   readonly wanted?: KeptAuthority
   readonly nowMs: number
-  /** Renews for so many days, also certificates that are not due. */
+  /** If given, all certificates are renewed for this many days, even those that are not due. */
   readonly days?: number
 }
 
@@ -46,7 +46,7 @@ export async function updateMember(config: string, update: Update): Promise<stri
   return renewed
 }
 
-/** The authority in `folder` signs certificates that the member with the file `ca` refuses. */
+/** Returns the error for a member whose CA file `ca` does not accept the authority in `folder`. */
 export function notAccepted(folder: string, ca: string): CliError {
   return new CliError('CERT_NOT_ACCEPTED', `${ca} does not accept the authority in ${folder}`, { folder, ca })
 }
@@ -55,7 +55,7 @@ function authoritiesOf({ current, next }: KeptAuthority): string[] {
   return next === undefined ? [current.cert] : [current.cert, next.cert]
 }
 
-/** Other authorities that an administrator has put into the file stay. */
+/** Writes the wanted authorities into a CA file. Other authorities that an administrator has added there stay. */
 function accept(file: string, ours: readonly string[], wanted: KeptAuthority): void {
   const own = new Set(ours.map(fingerprintOf))
   const before = certificatesIn(readGiven('ca', file)).map(String)
@@ -64,7 +64,10 @@ function accept(file: string, ours: readonly string[], wanted: KeptAuthority): v
   if (listOf(before) !== listOf(after)) rewriteFile(file, after.join(''))
 }
 
-/** Under a new authority the key is new, too: whoever has copied the old key gains nothing. */
+/**
+ * Renews one certificate if needed, and returns true if it did.
+ * A new authority also means a new private key, so a stolen old key is of no use.
+ */
 async function renewPair(
   pair: FilePair,
   ours: string,
@@ -73,7 +76,7 @@ async function renewPair(
   const pem = readGiven('certificate', pair.cert)
   if (certificatesIn(pem).length === 0) throw complaint('noCertificate', { cert: pair.cert })
   const issuer = issuerOf(pem, ours)
-  // An administrator has replaced it with a certificate of another authority, and renews it there.
+  // Skip a certificate from another authority, which the administrator has installed and renews there.
   if (issuer === undefined) return false
   const signer = signerOf(wanted)
   const certificate = new X509Certificate(pem)
@@ -90,7 +93,7 @@ async function renewPair(
   return true
 }
 
-/** False after a power cut between the two files of a new key. */
+/** Returns true if the key file fits the certificate. It may not, after a power cut between writing the two. */
 function hasKey(certificate: X509Certificate, file: string): boolean {
   const key = readFileSync(file)
   try {
@@ -100,11 +103,11 @@ function hasKey(certificate: X509Certificate, file: string): boolean {
   }
 }
 
-/** A third of its time is left, or less; or a wrong clock has dated it in the future. */
+/** Returns true if a certificate has less than a third of its time left, or is dated in the future by a wrong clock. */
 function isDue({ validFrom, validTo }: X509Certificate, authority: string, nowMs: number): boolean {
   const [fromMs, untilMs] = [Date.parse(validFrom), Date.parse(validTo)]
   if (nowMs < fromMs) return true
-  // No certificate outlives its authority, so a new one would end on the same day.
+  // Renewing is pointless if the certificate already ends with its authority, which it cannot outlast.
   const canLastLonger = untilMs < Date.parse(new X509Certificate(authority).validTo)
   return canLastLonger && untilMs - nowMs < (untilMs - fromMs) / 3
 }

@@ -12,26 +12,26 @@ import { rewriteFile } from '../../given-files.ts'
 import type { KeptAuthority } from '../authority-folder.ts'
 
 /**
- * What the renewal on one machine says to the others. Its node shows it to anybody who may read the status, and cannot
- * change it: it is signed with the key of the authority, which only root has.
+ * The message with which one machine's certificate renewal informs the others. Its member publishes it, but cannot
+ * forge it, because it is signed with the authority's key, which only root can read.
  */
 export interface Notice {
-  /** Fingerprint of the authority. */
+  /** The fingerprint of the machine's current certificate authority. */
   readonly current: string
   /** The public key for which a new authority's key is encrypted. Its private key never leaves the machine. */
   readonly exchangeKey: string
-  /** Certificate of the authority that follows. */
+  /** The certificate of the new authority, during a change. */
   readonly next?: string | undefined
   readonly isSwitched?: boolean | undefined
-  /** The key of `next`, encrypted for each member. */
+  /** The new authority's private key, encrypted for each member. */
   readonly offers?: readonly string[] | undefined
 }
 
-/** RSA-OAEP with this size takes 318 bytes; an authority's key has 241. */
+/** The size of the RSA key that encrypts an authority's private key. It can take 318 bytes, and that key has 241. */
 const EXCHANGE_KEY_BITS = 3_072
 const oaepHash = 'sha256'
 
-/** Writes the notice of this machine, if it has changed. */
+/** Signs and writes this machine's renewal notice, if its content has changed. */
 export function publishNotice(config: string, kept: KeptAuthority): void {
   const { current, isSwitched, next, offers } = kept
   const exchangeKey = createPublicKey(ownKey(config)).export({ type: 'spki', format: 'pem' }).toString()
@@ -52,7 +52,7 @@ export function publishNotice(config: string, kept: KeptAuthority): void {
   else writeWhole(file, text, 0o644)
 }
 
-/** Undefined unless an authority that this member keeps has signed it. */
+/** Parses another machine's renewal notice. Returns undefined unless one of this member's authorities has signed it. */
 export function readNotice(text: string | undefined, { current, next }: KeptAuthority): Notice | undefined {
   try {
     const { version, body, signature } = JSON.parse(text ?? '')
@@ -71,14 +71,14 @@ export function offerFor({ exchangeKey }: Notice, key: string): string {
   return publicEncrypt({ key: exchangeKey, oaepHash }, Buffer.from(key)).toString('base64')
 }
 
-/** The key that was encrypted for this machine, if there is one. */
+/** Decrypts the new authority's key from the offer that was made for this machine, if there is one. */
 export function openOffer(config: string, offers: readonly string[]): string | undefined {
   const key = ownKey(config)
   for (const offer of offers) {
     try {
       return privateDecrypt({ key, oaepHash }, Buffer.from(offer, 'base64')).toString()
     } catch {
-      // It is for another member.
+      // This offer was encrypted for another member.
     }
   }
   return undefined

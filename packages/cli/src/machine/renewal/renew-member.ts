@@ -10,17 +10,17 @@ export interface Renewal {
   readonly kept: KeptAuthority
   /** The certificates that were renewed. */
   readonly renewed: readonly string[]
-  /** What the members said before this one took its step. */
+  /** The members' reports about their certificates, from before this member took its step. */
   readonly members: readonly MemberReport[]
 }
 
-/** One run of the timer: renews the certificates that are due, and takes the next step of a change of authority. */
+/** Renews the member's certificates that are due, and takes the next step of a change of authority. A timer runs it. */
 export async function renewMember(context: Context, config: string): Promise<Renewal> {
   const { io } = context
-  // Before the members are asked: they refuse an administrator whose certificate has ended.
+  // Renew before asking the members, because they refuse an administrator whose certificate has expired.
   const due = await updateMember(config, { kept: mustKeep(config), nowMs: io.now() })
   const members = await survey(context, config)
-  // It is read again, because an administrator may have taken a step meanwhile.
+  // Read the authority again, because an administrator may have begun or finished a change meanwhile.
   const kept = mustKeep(config)
   const wanted = follow(config, kept, members)
   const changed = wanted === kept ? [] : await updateMember(config, { kept, wanted, nowMs: io.now() })

@@ -13,16 +13,16 @@ export interface MemberReport {
   readonly name: string
   readonly peer: string
   readonly client: string
-  /** Undefined: the member does not answer, or its version does not know the question. */
+  /** The member's certificates. Undefined if it does not answer, or if its version is too old to tell. */
   readonly certificates: ResultOf<'node.certificates'>['certificates'] | undefined
 }
 
-/** Asks each member about its certificates, as the administrator of this machine. Empty: no member answers. */
+/** Asks each member about its certificates, as this machine's administrator. The list is empty if none answers. */
 export async function survey({ client }: Context, config: string): Promise<MemberReport[]> {
   const file = join(config, 'connection.json')
   const connection = installedConnection({ TRANCA_CONNECTION: file })
   if (connection === undefined) throw complaint('noConnectionFile', { file })
-  // A member that has moved may wait for a new authority to get its address into its certificate.
+  // Verify the name `localhost`, because a member that has moved may not have its new address in its certificate yet.
   const tls = { ...(hasOnlyOwnAuthorities(config) && { serverName: 'localhost' }), ...connection.tls }
   const admin = openAdmin(connection.addresses, { ...networkOptions(tls, {}), client })
   try {
@@ -52,7 +52,7 @@ export async function survey({ client }: Context, config: string): Promise<Membe
   }
 }
 
-/** Then each member's certificate names `localhost`. */
+/** Returns true if ca.crt has only Tranca's own authorities. Every member's certificate then names `localhost`. */
 function hasOnlyOwnAuthorities(config: string): boolean {
   return certificatesIn(readGiven(config, memberFiles(config).ca)).every(
     (each) => clusterOfAuthority(each) !== undefined,

@@ -3,7 +3,7 @@ import { isMap, isScalar, isSeq, parseDocument } from 'yaml'
 import type { NewHost } from './rules.ts'
 
 export interface Replacement {
-  /** Such as `members.1.peer`. */
+  /** The path of the changed field in the file, such as `members.1.peer`. */
   readonly field: string
   readonly from: string
   readonly to: string
@@ -14,7 +14,7 @@ interface ReplacementSpan extends Replacement {
   readonly end: number
 }
 
-/** `host`, `host:port`, `[::1]:port`, `host/24`, or a URL. An IPv6 address alone has no brackets. */
+/** Matches `host`, `host:port`, `[::1]:port`, `host/24` or a URL. It does not match a bare IPv6 address. */
 const ADDRESS = /^([a-z]+:\/\/)?(?:\[([^\]]+)\]|([^\s/:[\]]+))([:/].*)?$/
 
 /**
@@ -39,13 +39,13 @@ function placesIn(node: unknown, field: string, text: string, newHost: NewHost):
   if (!isScalar(node) || typeof node.value !== 'string' || !node.range) return []
   const from = node.value
   const to = replaced(from, field, newHost)
-  // Inside of its quotes, where it has some. Text with escapes is no address.
+  // Find the value inside its quotes, if it has any. A value with escapes is not found, and stays unchanged.
   const start = text.indexOf(from, node.range[0])
   if (to === undefined || to === from || start === -1 || start + from.length > node.range[1]) return []
   return [{ field, from, to, start, end: start + from.length }]
 }
 
-/** A name without a port may be that of a member, the cluster or a folder, which are often called like a machine. */
+/** Matches the fields in which a bare name is a host. Elsewhere it may name a member or folder after its machine. */
 const HOSTS = /(^|\.)hosts\.\d+$/
 
 function replaced(value: string, field: string, newHost: NewHost): string | undefined {

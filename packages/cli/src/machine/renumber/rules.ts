@@ -3,16 +3,16 @@ import type { Sentence } from '@tranca/tool/sentences'
 import { complaint } from '../../errors.ts'
 import { say } from '../../texts/complaints.ts'
 
-/** Old address to new one: of one machine, or of a whole IPv4 network, in which each machine keeps its last part. */
+/** A rule that replaces one address, or a whole IPv4 network, in which each machine keeps its host part. */
 export interface Rule {
   readonly from: string
   readonly to: string
 }
 
-/** The new address of a host; undefined: it stays. */
+/** Returns the new address of a host, or undefined if it stays the same. */
 export type NewHost = (host: string) => string | undefined
 
-/** Reads `10.0.0.0/24=10.1.0.0/24` or `10.0.0.1=10.1.0.1`; in files, spaces may stand in place of `=`. */
+/** Parses a rule such as `10.0.0.0/24=10.1.0.0/24` or `10.0.0.1=10.1.0.1`. Spaces may replace the `=`. */
 export function parseRule(text: string): Rule {
   const [from = '', to = '', ...rest] = text.trim().split(/\s*=\s*|\s+/)
   const complain = (expected: Sentence) => complaint('expected', { subject: JSON.stringify(text), expected })
@@ -30,7 +30,7 @@ export function parseRule(text: string): Rule {
   return { from, to }
 }
 
-/** One rule in each line; `#` begins a comment. */
+/** Parses a file with one renumbering rule in each line. `#` begins a comment. */
 export function parseRules(text: string): Rule[] {
   return text.split('\n').flatMap((line) => {
     const withoutComment = line.replace(/#.*/, '').trim()
@@ -38,7 +38,7 @@ export function parseRules(text: string): Rule[] {
   })
 }
 
-/** The first rule that fits counts. */
+/** Returns a function that gives a host's new address by the first rule that matches it. */
 export function newHostBy(rules: readonly Rule[]): NewHost {
   return (host) => {
     for (const { from, to } of rules) {

@@ -10,7 +10,10 @@ import { mayTakePlace, type Report } from './decision.ts'
 import { type Admission, askReport } from './exchange.ts'
 import type { SetupStore } from './store.ts'
 
-/** Gives a token to a machine that has the secret: only for a member that the cluster lists, and only at its address. */
+/**
+ * Gives a join token to a machine that has proved the set-up secret.
+ * The cluster must list its member, and the machine must answer at that member's address.
+ */
 export async function admit(
   context: Context,
   store: SetupStore,

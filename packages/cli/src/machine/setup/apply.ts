@@ -37,14 +37,17 @@ const ENDPOINT_MS = 60_000
 const POLL_MS = 100
 const LOOK_MS = 2_000
 
-/** The options that are no keys of the file. */
+/** The options of `init --config` that only the command line has, and not the file. */
 interface Call {
   readonly dir?: string
   readonly id?: string
   readonly wait?: string
 }
 
-/** `tranca init --config`: the same on each machine, at any time. What is not possible yet is left to a service. */
+/**
+ * Runs `tranca init --config`, which may run on each machine at any time.
+ * A background service finishes the steps that are not possible yet.
+ */
 export async function applySetup(
   caller: Context,
   { createUntil, secretFile, ...declared }: SetupOptions,
@@ -73,7 +76,7 @@ export async function applySetup(
     const isNewKey = store.write('identity', { name: found.self.name, machine, key })
     if (isNewKey && store.state === 'member') out.say('setup.secretStored')
     await ensureTask(context, folder, 'join')
-    // Before the first step, so that the service also finishes a command that is interrupted.
+    // Start the set-up service before the first step, so that it also finishes this command if that is interrupted.
     if (store.has('pending')) await ensureTask(context, folder, 'setup')
     await untilAnswering(key, found.self)
     return {
@@ -106,7 +109,7 @@ export async function applySetup(
       if (!changed && files.recoveryFile !== undefined) out.say('say.keepRecovery', { file: recoveryFile })
     },
   )
-  // All members are there, so no hardlock is still to come.
+  // After `--wait`, a refused license key is a failure: all members have joined, so no further hardlock will come.
   if (isLicensed === false && untilMs !== undefined) throw new Exit(exitCodes.refused)
 }
 
@@ -150,7 +153,7 @@ async function updateMember(context: Context, { folder }: SetupStore, options: S
   }
 }
 
-/** Makes now, while a person or a tool is watching, the checks of a step that may come hours later. */
+/** Checks this machine and saves the pending set-up. The join may come hours later, when nobody would see an error. */
 async function prepareMachine(
   context: Context,
   store: SetupStore,
@@ -184,7 +187,7 @@ async function prepareMachine(
   return { self, isChanged: true }
 }
 
-/** The command of the next machine may ask at once. */
+/** Waits until this machine answers at its join port, because the next machine's set-up may ask at once. */
 async function untilAnswering(key: string, self: MemberLocation): Promise<void> {
   for (const untilMs = performance.now() + ENDPOINT_MS; ; await delay(POLL_MS)) {
     const answer = await askReport(key, self)
@@ -204,7 +207,8 @@ async function untilComplete(
     const obstacle =
       (await store.locked(() => takeStep(context, store))) ?? (await missingVotes(context, store, places))
     if (obstacle === undefined) return
-    // The other obstacles may end when the next machine gets its corrected files.
+    // Fail at once only if no cluster may be created.
+    // Other obstacles may end when another machine's files are corrected.
     if (obstacle.code === 'setupNoCluster') throw obstacle
     if (performance.now() < untilMs) continue
     if (needsPerson(obstacle)) throw obstacle

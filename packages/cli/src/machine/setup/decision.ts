@@ -1,13 +1,13 @@
 import { z } from 'zod'
 
-/** What a machine tells those that have the secret. */
+/** The state that a machine reports to the other machines that have the set-up secret. */
 export const reportSchema = z.object({
   name: z.string(),
-  /** Random: it tells two machines of one name apart. */
+  /** A random id, which tells apart two machines that claim the same member's name. */
   machine: z.string(),
   /**
-   * `creating` and `joining` have no configuration yet. `starting` has one, and its command has not ended. `used` has data
-   * that no set-up has made.
+   * The machine's set-up state. `creating` and `joining` have no node.yml yet. `starting` has one, but is not finished.
+   * `used` has data that no set-up has made.
    */
   state: z.enum(['empty', 'creating', 'joining', 'starting', 'member', 'used']),
   mayCreate: z.boolean(),
@@ -17,7 +17,7 @@ export const reportSchema = z.object({
 
 export type Report = z.infer<typeof reportSchema>
 
-/** A declared machine that has proved nothing. */
+/** A machine of the set-up that has not answered, or that has another secret. */
 export interface Silence {
   readonly name: string
   readonly state: 'silent' | 'otherSecret'
@@ -34,11 +34,9 @@ export type Decision =
     }
 
 /**
- * The next step of a machine. Only one machine may create the cluster, and only when each other one has said that it is
- * empty and has the same options. A silent machine may be a member.
- *
- * @param others all other declared machines
- * @param creator the name of that one machine
+ * Decides a machine's next set-up step. Only `creator` may create the cluster, and only after all others have said that
+ * they are empty and have the same options, because a silent machine may already be a member.
+ * @param others the reports of all other machines of the set-up
  */
 export function decide(own: Report, others: readonly (Report | Silence)[], creator: string): Decision {
   if (own.state === 'member') return { action: 'none' }
@@ -67,8 +65,8 @@ export function otherOptions(one: Report, other: Report): string[] {
 }
 
 /**
- * Whether a machine may become a member. It must itself answer at that member's address, so the former machine is gone
- * from there.
+ * Returns true if a machine may become a member.
+ * It must answer at that member's address itself, which proves that the former machine is gone from there.
  */
 export function mayTakePlace(machine: string, atAddress: Report | Silence): boolean {
   return (atAddress.state === 'empty' || atAddress.state === 'joining') && atAddress.machine === machine

@@ -5,14 +5,14 @@ import { addressOf, type MemberLocation, PORTS } from '../configuration.ts'
 import { joinLimits, readMessage } from '../join/messages.ts'
 import { type Report, reportSchema, type Silence } from './decision.ts'
 
-// Machines with the secret use its key as the pre-shared key of TLS 1.3 (RFC 8446, 2.2), at the join endpoint. The handshake
-// proves the key in both directions without sending it.
+// The name of the TLS 1.3 pre-shared key (RFC 8446, 2.2) that is derived from the set-up secret.
+// With it, two machines prove the secret to each other without sending it.
 
 export const PSK_IDENTITY = 'tranca-setup-1'
-/** OpenSSL uses a pre-shared key only with SHA-256. */
+/** The cipher for the set-up's connections. OpenSSL uses a pre-shared key only with SHA-256. */
 const CIPHER = 'TLS_AES_128_GCM_SHA256'
 const REPORT_MS = 5_000
-/** The alert for a wrong key depends on the version of OpenSSL. */
+/** Matches the TLS alerts that mean a wrong pre-shared key. Which one is sent depends on the version of OpenSSL. */
 const WRONG_KEY = /ALERT_(ILLEGAL_PARAMETER|DECRYPT_ERROR)/
 
 export const setupRequestSchema = z.discriminatedUnion('action', [
@@ -29,8 +29,8 @@ export type SetupRequest = z.infer<typeof setupRequestSchema>
 export type Admission = z.infer<typeof admissionSchema>
 
 /**
- * A key that was merely offered proves nothing: the handshake may go on with a certificate. TLS counts a handshake by the key
- * as a resumption. No other resumption is possible, because each connection has its own context on both sides.
+ * Returns true if the TLS handshake has used the pre-shared key, and not a certificate. TLS reports that as a resumed
+ * session. No real resumption can happen, because each connection has its own context on both sides.
  */
 export function hasProvedKey(socket: TLSSocket): boolean {
   return socket.isSessionReused()
@@ -43,7 +43,7 @@ export async function askReport(
   const address = addressOf(host, PORTS.join)
   try {
     const report = reportSchema.parse(await ask(key, host, { action: 'report' }, REPORT_MS))
-    // A name may lead to another machine, also to this one.
+    // A report under another name counts as silence, because the host may resolve to the wrong machine.
     return report.name === name ? report : { name, state: 'silent', why: `${address} = ${report.name}` }
   } catch (error) {
     const code = codeOf(error)
@@ -51,7 +51,7 @@ export async function askReport(
   }
 }
 
-/** Asks a member for a token. */
+/** Asks a member for a join token, proving the set-up secret. */
 export async function askAdmission(
   key: string,
   host: string,
@@ -78,7 +78,7 @@ async function ask(key: string, host: string, request: SetupRequest, timeoutMs: 
     minVersion: 'TLSv1.3',
     ciphers: CIPHER,
     pskCallback: () => ({ psk: Buffer.from(key, 'hex'), identity: PSK_IDENTITY }),
-    // No certificate counts here.
+    // The pre-shared key authenticates the peer, so no certificate is checked.
     rejectUnauthorized: false,
   })
   const timer = setTimeout(() => socket.destroy(failure('ETIMEDOUT')), timeoutMs)

@@ -6,7 +6,7 @@ import { PATH_OPTION } from '../../command-kit.ts'
 import { languages } from '../../texts/index.ts'
 import { listOptions, type SetupOptions } from '../options.ts'
 
-/** These choose the form of the command, or are about one call. Every other option of `init` is a key of the file. */
+/** The options of `init` that the `--config` file cannot have. All others are keys of that file. */
 const NOT_KEYS = ['start', 'config', 'wait', 'task', 'add', 'tls', 'insecure', 'id', 'dir', 'output', 'lang']
 
 const text = z.string().trim().min(1)
@@ -16,8 +16,7 @@ const path = text.refine((value) => !/^[~$]/.test(value), {
 })
 
 /**
- * The options of `--config`, and over them those of the command line. Paths become absolute.
- *
+ * Reads the `--config` file, lets the command line's options override it, and makes all paths absolute.
  * @throws FileError with the line and the key of each problem
  */
 export function declaredOptions(
@@ -54,7 +53,7 @@ function schemaOf(key: Option): z.ZodType {
   return listOptions.some((each) => each === name) ? z.union([text, z.array(text)]) : text
 }
 
-/** A value of the file, as the command line would have it. */
+/** Converts a value of the `--config` file into the form of a command-line option. */
 function asTyped(value: unknown): string | boolean | undefined {
   if (value === undefined || typeof value === 'boolean') return value
   if (typeof value !== 'object' || Array.isArray(value)) return String(value)

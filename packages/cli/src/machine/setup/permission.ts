@@ -3,12 +3,13 @@ import type { Context } from '../../context.ts'
 import { formatMoment } from '../../durations.ts'
 import { usage } from '../../errors.ts'
 
-// Empty machines that have lost their cluster look exactly like new ones. So only a person's dated permission creates one.
+// Machines that have lost their cluster's data look exactly like new ones.
+// So `init --config` creates a cluster only until the date that a person gives in `--create-until`.
 
 const DAY_MS = 86_400_000
 const DAYS_MAX = 3
 
-/** When the permission of `--create-until` ends; 0 without one. A date lasts to the end of that day in UTC. */
+/** Returns the end of `--create-until`, or 0 if it is not given. A date lasts to the end of that day in UTC. */
 export function permissionEnd(
   { io, texts }: Pick<Context, 'io' | 'texts'>,
   text: string | undefined,
@@ -22,7 +23,9 @@ export function permissionEnd(
   throw usage(texts.get('setup.badDate', { ...values, date: tomorrow(io.now()) }))
 }
 
-/** A clock that has fallen far back does not revive an old permission. */
+/**
+ * Returns true while a cluster may be created. An end too far ahead is refused, because the clock may have fallen back.
+ */
 export function mayCreate(endMs: number, nowMs: number): boolean {
   return nowMs < endMs && endMs - nowMs <= (DAYS_MAX + 1) * DAY_MS
 }

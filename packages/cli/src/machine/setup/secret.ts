@@ -7,13 +7,12 @@ import { given } from '../../given-files.ts'
 const LENGTH_MIN = 32
 const FILE_SIZE_MAX = 4_096
 const KEY_BYTES = 32
-// A random text of the least length has more of both, also in hexadecimal digits.
+// The fewest distinct characters in a set-up secret. A random secret has more, even in hexadecimal digits.
 const CHARACTERS_MIN = 8
 const TRIPLES_MIN = 22
 
 /**
- * The key that the machines of one cluster share, in hexadecimal digits. Two clusters with one secret have different keys.
- *
+ * Derives the cluster's shared key from the secret file, in hexadecimal. The key also depends on the cluster's name.
  * @throws CliError `USAGE` if others may read the file, or if the secret is short or repeats itself
  */
 export function keyOfSecret({ texts }: Pick<Context, 'texts'>, file: string, cluster: string): string {

@@ -26,7 +26,7 @@ const codes = {
   creator: 'setupCreator',
 } as const
 
-/** Whether waiting alone will not remove this obstacle. */
+/** Returns true if an obstacle of the set-up will not go away by waiting. */
 export function needsPerson({ code }: CliError): boolean {
   return [
     codes.otherSecret,
@@ -38,9 +38,8 @@ export function needsPerson({ code }: CliError): boolean {
 }
 
 /**
- * Asks the other machines, and creates or joins the cluster if that is possible now. The caller holds the lock of the store.
- *
- * @returns what the machine waits for; undefined: it is a member
+ * Asks the other machines, and creates or joins the cluster if that is possible now. The caller holds the store's lock.
+ * @returns the obstacle that the machine waits for, or undefined once it is a member
  */
 export async function takeStep(context: Context, store: SetupStore): Promise<CliError | undefined> {
   const { io, texts } = context
@@ -48,7 +47,7 @@ export async function takeStep(context: Context, store: SetupStore): Promise<Cli
   if (pending === undefined) return undefined
   const { data, options } = pending
   const { folder, places } = checkedOptions(context, options)
-  // A run that has made no data binds nothing: the cluster that it was for may be gone.
+  // Forget an interrupted run that has made no data, because the cluster that it was for may be gone.
   if (!store.isConfigured && !hasData(data))
     for (const command of ['start', 'join'] as const) rmSync(progressFile(folder, command), { force: true })
   const own = store.report(io.now())
@@ -79,9 +78,9 @@ export async function takeStep(context: Context, store: SetupStore): Promise<Cli
 }
 
 /**
- * The first member may lack the hardlock of the key, so each machine tries while the cluster has never had a key.
- *
- * @returns whether the cluster has taken it; undefined if there was nothing to install
+ * Installs the license key if the cluster has never had one.
+ * Each machine tries, because the first member may lack the key's hardlock.
+ * @returns whether the cluster has accepted the key, or undefined if there was nothing to install
  */
 export async function installFirstLicense(
   context: Context,
@@ -100,7 +99,7 @@ async function joinWith(context: Context, options: SetupOptions, token?: string)
   await installFirstLicense(context, options)
 }
 
-/** @returns the refusal of the last member, if none gives a token */
+/** Asks the members in turn for a join token. Returns the last refusal if none gives one. */
 async function tokenFrom(
   { texts }: Context,
   hosts: readonly string[],

@@ -16,27 +16,27 @@ import { mayCreate } from './permission.ts'
 
 const LOCK_MS = 300_000
 const POLL_MS = 100
-/** Paths and devices, which may differ between the machines. */
+/** Matches the options that may differ between the machines, such as paths and devices. */
 const OWN_OPTIONS = /File$|^(id|dir|data|tpm|interface|vendorKey|license|alarmCa)$/
 
 const schemas = {
-  /** Stays, so that this machine can admit others. */
+  /** The machine's name, id and shared key. They are kept after the set-up, so that it can admit other machines. */
   identity: z.object({ name: z.string(), machine: z.string(), key: z.string() }),
-  /** Exists until the machine is a member. */
+  /** The set-up that is still to be done. It is deleted once the machine is a member. */
   pending: z.object({
     options: z.custom<SetupOptions>((value) => typeof value === 'object' && value !== null),
     createUntilMs: z.number(),
     language: z.enum(languages),
-    /** Where the join endpoint listens. */
+    /** The host at which this machine listens for the other machines of the set-up. */
     host: z.string(),
-    /** The data directory. */
+    /** The member's data directory. */
     data: z.string(),
   }),
 }
 
 type Saved = { [Name in keyof typeof schemas]: z.infer<(typeof schemas)[Name]> }
 
-/** What a declared set-up keeps in the folder of the configuration. Only its owner can read it. */
+/** The state of `tranca init --config`, in files beside node.yml that only their owner can read. */
 export class SetupStore {
   readonly folder: string
 
@@ -55,12 +55,12 @@ export class SetupStore {
     } catch (error) {
       const { code } = error as NodeJS.ErrnoException
       if (code === 'ENOENT') return undefined
-      // The cause of a damage is left out: it may quote the key.
+      // A parser's error is dropped, because it may quote the shared key.
       throw code === undefined ? new CliError('setupDamaged', `${file} is damaged`, { file }) : error
     }
   }
 
-  /** @returns whether the file has changed */
+  /** Saves a part of the set-up's state. Returns true if its file has changed. */
   write<Name extends keyof Saved>(name: Name, value: Saved[Name]): boolean {
     const text = JSON.stringify(schemas[name].parse(value))
     if (JSON.stringify(this.read(name)) === text) return false
@@ -105,7 +105,7 @@ export class SetupStore {
     }
   }
 
-  /** A person's command and the service take turns. */
+  /** Runs `work` under a file lock, so that a person's command and the set-up service take turns. */
   async locked<T>(work: () => Promise<T>): Promise<T> {
     for (const untilMs = performance.now() + LOCK_MS; ; await delay(POLL_MS)) {
       const lock = takeProcessLock(join(this.folder, 'setup.lock'))

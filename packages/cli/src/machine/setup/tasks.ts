@@ -14,15 +14,15 @@ import { hasSystemd, runProgram, startTask } from '../service.ts'
 import { takeStep } from './step.ts'
 import { SetupStore } from './store.ts'
 
-// Two processes outlive the command. `join` answers other machines, and may write only into the folder of the configuration.
-// `setup` has the rights of `tranca init`, listens nowhere, and ends when the machine is a member.
+// The background processes of `init --config`. `join` answers other machines, and may write only to the configuration
+// folder. `setup` has the rights of `tranca init`, listens nowhere, and ends once the machine is a member.
 
 type Task = 'join' | 'setup'
 
 export const STEP_MS = 1_000
 const FAILURE_PAUSE_MAX_MS = 600_000
 
-/** Does nothing if it runs. The supervisor of a container starts both by itself. */
+/** Starts a background process of the set-up, unless it runs. In a container, the supervisor starts it instead. */
 export async function ensureTask({ io }: Context, folder: string, task: Task): Promise<void> {
   if (isSupervised(io.env) && folder === INSTALLED.config) return
   if (!hasSystemd(folder)) return startTask(folder, task, ['init', '--task', task, '--dir', folder])
@@ -42,10 +42,10 @@ export async function runTask(context: Context, task: Task, dir = INSTALLED.conf
 }
 
 async function serve(context: Context, store: SetupStore): Promise<void> {
-  // A corrected file may give a waiting machine another address.
+  // Listen again whenever the host changes, because a corrected file may give a waiting machine another address.
   while (store.has('identity')) {
     const host = store.read('pending')?.host ?? (await memberHost(store))
-    // The endpoint of earlier tokens answers in the same way, until they end.
+    // Wait while `member invite` has the join port. Its process gives the same answers until its tokens expire.
     if ((await listenFailure(addressOf(host, PORTS.join))) === 'EADDRINUSE') await delay(STEP_MS)
     else
       await new JoinEndpoint(context, store.folder).serve(
@@ -61,13 +61,16 @@ async function memberHost({ folder }: SetupStore): Promise<string> {
   return endpointHost(config, listenerOf(ownMemberOf(config).peer).host)
 }
 
-/** Logs each new obstacle once. After a failure it waits longer each time, because each attempt to join enters the history. */
+/**
+ * Repeats the set-up's step until this machine is a member, and logs each new obstacle once.
+ * The pause grows after each failure, because every attempt to join adds a line to the cluster's history.
+ */
 async function finish({ io }: Context, store: SetupStore): Promise<void> {
   const context = new Context(io, new Texts(store.read('pending')?.language ?? 'en'), {})
   let logged = ''
   let tried = ''
   for (let pauseMs = STEP_MS, nextMs = 0; store.has('pending'); await delay(STEP_MS)) {
-    // New options are tried at once.
+    // Changed options are tried at once, without the pause after a failure.
     const pending = JSON.stringify(store.read('pending'))
     if (pending === tried && performance.now() < nextMs) continue
     tried = pending

@@ -5,20 +5,23 @@ import { runWindows, type ServiceState, stateIn } from './service.ts'
 
 export const SERVICE_NAME = 'tranca'
 const POLL_MS = 200
-/** The service waits thirty seconds for a member that stops. */
+/** How long to wait for the Windows service to stop. The service itself gives the member 30 seconds. */
 const STOP_MS = 45_000
 
-/** Where the service of a configuration's folder writes, unless `--logs` or `--name` was given. */
+/** Returns the default log file of the Windows service, which applies without `--logs` and `--name`. */
 export function windowsLogOf(folder: string): string {
   return join(folder, 'logs', `${SERVICE_NAME}.log`)
 }
 
-/** @throws CliError if there is no such service */
+/**
+ * Returns the state of a Windows service.
+ * @throws CliError if there is no such service
+ */
 export async function stateOf(name: string): Promise<ServiceState> {
   return stateIn(await runWindows(['sc', 'query', name]))
 }
 
-/** Returns when the member has ended: `sc stop` only asks for that. */
+/** Stops the Windows service, and waits until it has ended, which `sc stop` does not do. */
 export async function stopService(name: string): Promise<void> {
   const state = await stateOf(name)
   if (state === 'stopped') return
@@ -29,7 +32,7 @@ export async function stopService(name: string): Promise<void> {
   }
 }
 
-/** Starts the service unless it runs. One that is stopping must end first. */
+/** Starts the Windows service unless it runs. If it is still stopping, that is awaited first. */
 export async function startService(name: string): Promise<void> {
   const state = await stateOf(name)
   if (state === 'running' || state === 'starting') return

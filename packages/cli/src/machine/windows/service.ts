@@ -6,23 +6,23 @@ import { usage } from '../../errors.ts'
 export type WindowsCommand = readonly [program: string, ...args: string[]]
 
 export interface ServicePlan {
-  /** As Windows knows the service; also the name of its account. */
+  /** The name of the Windows service, and of its account. */
   readonly name: string
-  /** tranca-service.exe, which speaks with the service manager. */
+  /** The path of tranca-service.exe, which talks to the service manager and runs `command`. */
   readonly host: string
-  /** Node, the command line, and its arguments. */
+  /** The member's command line: Node, the `tranca` script, and its arguments. */
   readonly command: readonly string[]
   readonly logFile: string
-  /** Folders that the member alone writes in. */
+  /** The folders that only the service and administrators may use. */
   readonly folders: readonly string[]
-  /** Private keys and other secrets. */
+  /** The private keys and other secret files, which only the service and administrators may read. */
   readonly secrets: readonly string[]
-  /** What it reads besides. */
+  /** The other files that the service must be able to read. */
   readonly files: readonly string[]
   readonly ports: readonly number[]
 }
 
-/** Lets nobody but administrators read what is in a folder, or comes into it. */
+/** Returns the command that restricts a folder, and all its present and future files, to administrators. */
 export function closedFolder(folder: string): WindowsCommand {
   return [
     'icacls',
@@ -40,8 +40,8 @@ export function runsWith(answer: string, config: string): boolean {
 }
 
 /**
- * What makes the service, in order; one that is there gets the same program and rights. It runs as an account of its own that can do nothing else, starts with Windows, and
- * again after a failure: after a second, five, and then every thirty.
+ * Returns the commands that create or update the Windows service, in order. The service has its own account, starts
+ * with Windows, and restarts after a failure: after 1 second, then 5, and then every 30.
  */
 export function installation(plan: ServicePlan, isThere = false): WindowsCommand[] {
   const { name, host, command, logFile, folders, secrets, files } = plan
@@ -62,13 +62,13 @@ export function installation(plan: ServicePlan, isThere = false): WindowsCommand
   ]
 }
 
-/** The rule that lets other machines reach the member. Whoever installs it decides about that. */
+/** Returns the `netsh` command that opens the member's ports. It is only printed, for the administrator to decide. */
 export function firewallRule({ name, command, ports }: ServicePlan): string {
   const rule = `name="Tranca (${name})" dir=in action=allow profile=domain,private protocol=TCP localport=${ports.join(',')}`
   return `netsh advfirewall firewall add rule ${rule} program=${quoted(command[0]!)}`
 }
 
-/** Windows takes a path that ends with a backslash before a quote for one with a quote in it. */
+/** Quotes an argument for Windows. A final backslash is removed, because it would escape the closing quote. */
 function quoted(argument: string): string {
   return `"${argument.replace(/\\+$/, '')}"`
 }
@@ -82,13 +82,13 @@ const states: Readonly<Record<string, ServiceState>> = {
   RUNNING: 'running',
 }
 
-/** @param answer of `sc query`, in which only the words in capitals are the same in all languages */
+/** Parses the output of `sc query`. It relies on the words in capitals, which are the same in all languages. */
 export function stateIn(answer: string): ServiceState {
   const word = /: +\d +(STOPPED|START_PENDING|STOP_PENDING|RUNNING)\b/.exec(answer)?.[1]
   return states[word ?? ''] ?? 'unknown'
 }
 
-/** Exit codes of `sc`, which are error numbers of Windows. */
+/** Explanations for the exit codes of `sc`, which are Windows error numbers. */
 const troubles: Readonly<Record<number, string>> = {
   5: 'access denied; run this in a window that was opened as administrator',
   1056: 'it runs already',
@@ -97,7 +97,10 @@ const troubles: Readonly<Record<number, string>> = {
   1073: 'there is such a service already; remove it first: tranca service remove',
 }
 
-/** @throws CliError with what the program says */
+/**
+ * Runs a Windows program, and returns its output.
+ * @throws CliError with the program's message
+ */
 export function runWindows([program, ...args]: WindowsCommand): Promise<string> {
   return new Promise((resolve, reject) => {
     execFile(program, args, { windowsHide: true }, (error, stdout, stderr) => {

@@ -1,14 +1,14 @@
 import { win32 } from 'node:path'
 import type { WindowsCommand } from './service.ts'
 
-// What the timers of systemd are elsewhere: tasks that run each minute, as the system. The same command again replaces one.
+// On Windows, scheduled tasks replace systemd's timers. They run each minute, as the user SYSTEM.
 
-/** @param program Node and the command line */
+/** Returns the command that schedules the renewal of certificates. `program` is Node and the `tranca` script. */
 export function renewalTask(service: string, program: readonly string[], config: string): WindowsCommand {
   return task(`${service}-renew`, program, `cert renew --due --dir ${quoted(config)}`)
 }
 
-/** It finds its settings and the cluster in the installed folder, which `config` must be. */
+/** Returns the command that schedules the alarm job. `config` must be the installed folder, which that job reads. */
 export function alarmTask(service: string, program: readonly string[], config: string): WindowsCommand {
   return task(`${service}-alarm`, program, `alarm --state ${quoted(win32.join(config, 'alarm-state.json'))}`)
 }
@@ -22,7 +22,7 @@ function task(name: string, program: readonly string[], args: string): WindowsCo
   return ['schtasks', '/create', '/tn', name, '/sc', 'minute', '/ru', 'SYSTEM', '/f', '/tr', line]
 }
 
-/** A backslash before the closing quote would escape it. */
+/** Quotes a path for Windows. A final backslash gets a dot, because it would escape the closing quote. */
 function quoted(path: string): string {
   return `"${path.replace(/\\$/, '\\.')}"`
 }
