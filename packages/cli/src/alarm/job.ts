@@ -28,9 +28,9 @@ import { type Look, lookOf, lookOfSilence, needsWitness, troubleOf } from './tro
 // Every member runs the alarm job each minute.
 // The first job that finds news for a target sends it, and tells the other jobs.
 
-/** The lengths are in characters. At three bytes for each, the texts still fit the fields of the job's report. */
 /** Limit on the alarm targets whose names the alarm job lists in its status report to the cluster's members. */
 const RECEIVERS_MAX = 32
+/** The most characters of a target's name and of a failure's reason. At three bytes each, they fit the job's report. */
 const ADDRESS_LENGTH_MAX = 160
 const REASON_LENGTH_MAX = 300
 

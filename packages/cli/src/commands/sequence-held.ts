@@ -125,7 +125,7 @@ export async function releaseHeld(
   if (remaining.length > 0) throw new Exit(exitCodes.refused)
 }
 
-/** Asks once, for all namespaces, whether the exported tables have the latest numbers. */
+/** Asks once, for all namespaces, whether the numbers at which the counters would be released are really the last. */
 async function askLatest(context: Context, all: readonly SettlementFacts[], yes: boolean): Promise<Answers> {
   const about = all.flatMap((facts) =>
     planTables(facts, { latest: 'yes' })

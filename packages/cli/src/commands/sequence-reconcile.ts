@@ -28,6 +28,10 @@ import { settle } from './sequence-settle.ts'
 
 /** The options of `sequence reconcile` that may be given several times. */
 const REPEATABLE = ['--number-prefix', '--answer', '--status', '--ignore-column']
+/**
+ * The kinds of differences between the ERP's documents and the cluster's numbers that `--settle` cannot repair,
+ * such as one number on two documents. A person must resolve them in the ERP or with the tax authority.
+ */
 const NEED_PERSON: ReadonlySet<string> = new Set([
   'twice',
   'conflict',
