@@ -18,10 +18,7 @@ export interface NodeProcess {
 /** Prepares this process to run a member: stray signals no longer end it, and uncaught errors are reported. */
 export function nodeProcess(io: Io): NodeProcess {
   const heedSignals = io.onSignal(ignored, () => {})
-  let report: (error: Error) => void = () => {}
-  const crashed = new Promise<Error>((resolve) => {
-    report = resolve
-  })
+  const { promise: crashed, resolve: report } = Promise.withResolvers<Error>()
   const uncaught = (error: unknown) => {
     process.exitCode = 6
     leaveSoon(6)

@@ -1,3 +1,4 @@
+import { once } from 'node:events'
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -172,10 +173,7 @@ export function addDev(kit: Kit, program: Command): void {
               }
               out.say('say.devStop')
             })
-          await new Promise<void>((resolve) => {
-            if (stop.signal.aborted) resolve()
-            else stop.signal.addEventListener('abort', () => resolve(), { once: true })
-          })
+          if (!stop.signal.aborted) await once(stop.signal, 'abort')
         } catch (error) {
           if (!stop.signal.aborted) throw error
         } finally {

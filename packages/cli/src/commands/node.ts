@@ -76,14 +76,12 @@ export function addNode(kit: Kit, program: Command): void {
         const probeEndpoint = { client: probeClientPort, http: probeHttpPort }
         let gateway: GatewayThread | undefined
         const directoryServers = () => gateway?.directoryServers
-        let onGatewayStarted = () => {}
+        const { promise: gatewayStarted, resolve: onGatewayStarted } = Promise.withResolvers<void>()
         const environment = {
           probeEndpoint,
           evaluator: new EvaluatorThread(config),
           directoryServers,
-          gatewayStarted: new Promise<void>((resolve) => {
-            onGatewayStarted = resolve
-          }),
+          gatewayStarted,
           ...(options.untilStdinEnds && process.send && { dateShiftMs: followDateShift() }),
           ...(machine && { openAddressMachine: () => machine }),
         }
@@ -95,7 +93,7 @@ export function addNode(kit: Kit, program: Command): void {
         })
         tellReady(context.io.env)
         gateway = config.listen.http === undefined ? undefined : new GatewayThread(config)
-        void Promise.allSettled([gateway?.started]).then(onGatewayStarted).then(tuneGarbageCollector)
+        void Promise.allSettled([gateway?.started]).then(() => onGatewayStarted()).then(tuneGarbageCollector)
         if (gateway)
           gateway.onRefused = ({ arrival, reason }) => running.refusedClients.refused(arrival, reason)
         const reload = () => running.reload(() => loadConfig(options.config))
@@ -216,27 +214,21 @@ type Listen = (signals: readonly NodeJS.Signals[], listener: () => void) => () =
 
 /** Turns SIGTERM and SIGINT into promises: one for the first signal and one for the second. */
 class Stopper {
-  readonly asked: Promise<undefined>
-  readonly insisted: Promise<undefined>
+  readonly #asked = Promise.withResolvers<undefined>()
+  readonly #insisted = Promise.withResolvers<void>()
+  readonly asked = this.#asked.promise
+  readonly insisted = this.#insisted.promise
   readonly done: () => void
   count = 0
-  #resolveAsked: (() => void) | undefined
-  #resolveInsisted: (() => void) | undefined
 
   constructor(onSignal: Listen) {
-    this.asked = new Promise((resolve) => {
-      this.#resolveAsked = () => resolve(undefined)
-    })
-    this.insisted = new Promise((resolve) => {
-      this.#resolveInsisted = () => resolve(undefined)
-    })
     this.done = onSignal(['SIGTERM', 'SIGINT'], () => {
-      if (++this.count > 1) this.#resolveInsisted?.()
+      if (++this.count > 1) this.#insisted.resolve()
       this.stop()
     })
   }
 
   stop(): void {
-    this.#resolveAsked?.()
+    this.#asked.resolve(undefined)
   }
 }

@@ -7,7 +7,6 @@ import { confirm } from '../confirm.ts'
 import type { Context } from '../context.ts'
 import { usage } from '../errors.ts'
 import { BATCH_SIZE, inBatches, LONG_WORK } from '../numbering/batches.ts'
-import { groupBy } from '../numbering/lookalikes.ts'
 import { refuseUnnamedNamespace } from '../numbering/other-namespaces.ts'
 import type { Planned } from '../numbering/plan.ts'
 import { counterKey } from '../numbering/table.ts'
@@ -103,7 +102,7 @@ async function noteUsed(
   const { namespace, owner, timeoutMs: deadlineMs } = context
   const known = plan.filter(({ difference }) => difference !== 'new')
   const lines = new Map(known.map((line) => [counterKey(line), line]))
-  await inBatches([...groupBy(known, ({ name }) => name).keys()], async (name) => {
+  await inBatches([...new Set(known.map(({ name }) => name))], async (name) => {
     const { rows } = await collect(session, { op: 'sequence.gaps', namespace, name }, 'gaps')
     const ids = rows.flatMap((gap) => {
       const line = lines.get(counterKey({ name, ...gap.scope }))

@@ -39,17 +39,15 @@ export function faultCommand(line: string, timeoutMs: number, { env }: Io): Faul
  * the cause of the failure, such as `timeout` or `exit 1`.
  */
 function endOf(child: ReturnType<typeof spawn>, timeoutMs: number, signal: AbortSignal) {
-  let cancel = (): void => undefined
-  const promise = new Promise<string | undefined>((resolve) => {
-    const timer = setTimeout(resolve, timeoutMs, 'timeout')
-    const onAbort = () => resolve('interrupted')
-    signal.addEventListener('abort', onAbort)
-    cancel = () => {
-      clearTimeout(timer)
-      signal.removeEventListener('abort', onAbort)
-    }
-    child.once('error', (error: NodeJS.ErrnoException) => resolve(error.code ?? error.message))
-    child.once('exit', (code, killedBy) => resolve(code === 0 ? undefined : (killedBy ?? `exit ${code}`)))
-  })
+  const { promise, resolve } = Promise.withResolvers<string | undefined>()
+  const timer = setTimeout(resolve, timeoutMs, 'timeout')
+  const onAbort = () => resolve('interrupted')
+  signal.addEventListener('abort', onAbort)
+  child.once('error', (error: NodeJS.ErrnoException) => resolve(error.code ?? error.message))
+  child.once('exit', (code, killedBy) => resolve(code === 0 ? undefined : (killedBy ?? `exit ${code}`)))
+  const cancel = () => {
+    clearTimeout(timer)
+    signal.removeEventListener('abort', onAbort)
+  }
   return { promise, cancel }
 }

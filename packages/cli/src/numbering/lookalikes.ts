@@ -14,20 +14,6 @@ export function loose(text: string): string {
   return visible.replace(/^0+(?=.)|[.,]0+$/g, '').toLowerCase()
 }
 
-export function groupBy<T>(
-  items: readonly T[],
-  keyOf: (item: T) => string,
-): ReadonlyMap<string, readonly T[]> {
-  const groups = new Map<string, T[]>()
-  for (const item of items) {
-    const key = keyOf(item)
-    const group = groups.get(key)
-    if (group === undefined) groups.set(key, [item])
-    else group.push(item)
-  }
-  return groups
-}
-
 const exactKey = ({ name, company, branch }: Named) => `${name}\0${company}\0${branch}`
 const looseKey = ({ name, company, branch }: Named) => `${loose(name)}\0${loose(company)}\0${loose(branch)}`
 const shown = ({ name, company, branch }: Named) => `${name} ${company || '-'}/${branch || '-'}`
@@ -45,15 +31,15 @@ export function checkLookalikes({ lines, present }: NumberingTable, counters: re
   const existing = new Set(counters.map(exactKey))
   const listed = new Set(lines.map(exactKey))
   const known = distinct(counters)
-  const inCluster = groupBy(known, looseKey)
-  const inTable = groupBy(distinct(lines), looseKey)
+  const inCluster = Map.groupBy(known, looseKey)
+  const inTable = Map.groupBy(distinct(lines), looseKey)
   const companyKey = ({ name, company }: Named) => exactKey({ name, company, branch: '' })
   const companies = new Set(known.map(companyKey))
-  const likeCompany = groupBy(known, (one) => looseKey({ ...one, branch: '' }))
+  const likeCompany = Map.groupBy(known, (one) => looseKey({ ...one, branch: '' }))
   const missing = (['company', 'branch'] as const).filter((column) => !present.has(column))
   const partialKey = (one: Named) =>
     looseKey({ ...one, ...Object.fromEntries(missing.map((part) => [part, ''])) })
-  const likePartial = groupBy(missing.length === 0 ? [] : known, partialKey)
+  const likePartial = Map.groupBy(missing.length === 0 ? [] : known, partialKey)
   for (const line of lines) {
     const key = exactKey(line)
     const others = (inCluster.get(looseKey(line)) ?? []).filter((one) => exactKey(one) !== key)

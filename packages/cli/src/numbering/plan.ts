@@ -1,7 +1,7 @@
 import type { SequenceSpec } from '@tranca/client'
 import { complaint } from '../errors.ts'
 import { say } from '../texts/complaints.ts'
-import { groupBy, loose } from './lookalikes.ts'
+import { loose } from './lookalikes.ts'
 import { checkPeriod } from './period.ts'
 import {
   type CounterScope,
@@ -44,7 +44,7 @@ export interface Planned extends NumberingLine {
 export function withLibraryCounters(table: NumberingTable, counters: readonly Counter[]): NumberingTable {
   if (!table.isErp) return table
   const existing = new Set(counters.map(counterKey))
-  const ofFields = groupBy(
+  const ofFields = Map.groupBy(
     counters.filter(({ name }) => name.includes('.')),
     ({ name, branch, period }) => `${name.split('.')[0]}\0${loose(branch)}\0${period}`,
   )
@@ -84,7 +84,7 @@ export function planOf(
   }))
   checkDistinct(lines)
   const specs = new Map<string, SequenceSpec>()
-  for (const [name, own] of groupBy(lines, (line) => line.name)) {
+  for (const [name, own] of Map.groupBy(lines, (line) => line.name)) {
     specs.set(name, defined.get(name)?.spec ?? specOf(own, width))
   }
   return lines.map((line) => {

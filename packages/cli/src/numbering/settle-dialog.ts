@@ -255,6 +255,6 @@ function followUps(open: readonly Question[], facts: SettlementFacts, given: Ans
     if (assumed.length === 0) return [...known.values()].slice(open.length)
     for (const { id } of assumed) answers[id] = 'yes'
     for (const one of questionsOf(planSettlement(facts, answers), facts))
-      if (!one.isOptional && !known.has(one.id)) known.set(one.id, one)
+      if (!one.isOptional) known.getOrInsert(one.id, one)
   }
 }

@@ -139,9 +139,7 @@ export class Checks {
   }
 
   #numbersOf(name: string): Numbers {
-    const numbers = this.#sequences.get(name) ?? new Numbers()
-    this.#sequences.set(name, numbers)
-    return numbers
+    return this.#sequences.getOrInsertComputed(name, () => new Numbers())
   }
 
   #foundNumber(kind: Finding['kind'], name: string, number: number): void {
