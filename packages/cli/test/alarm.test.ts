@@ -18,7 +18,7 @@ import { type Look, lookOf, lookOfSilence, needsWitness } from '../src/alarm/tro
 import { webhookBody } from '../src/alarm/webhook-body.ts'
 import { run } from '../src/run.ts'
 import { Texts } from '../src/texts/index.ts'
-import { memoryIo } from './kit.ts'
+import { memoryIo, start } from './kit.ts'
 
 const down: Trouble = { key: 'memberSilent n2', severity: 'bad', text: 'n2 does not answer' }
 const drained: Trouble = { key: 'drained n1', severity: 'warn', text: 'n1 is drained' }
@@ -540,6 +540,7 @@ t.test('by SMTP, with TLS unless the settings say otherwise', async (t) => {
   const pair = await makeAuthority('erp', validity)
   const authority = await Authority.open(pair)
   const own = await authority.issue({ kind: 'member', name: 'mail', id: 1, hosts: ['127.0.0.1'] }, validity)
+  const other = await makeAuthority('other', validity)
   const heard: string[] = []
   const listen = async (server: Server) => {
     await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve))
@@ -548,12 +549,12 @@ t.test('by SMTP, with TLS unless the settings say otherwise', async (t) => {
   }
   const plain = await listen(createPlainServer((socket) => speakSmtp(socket, heard)))
   const secure = await listen(createTlsServer(own, (socket) => speakSmtp(socket, heard)))
-  const dir = t.testdir({ 'n1.yml': config, 'ca.crt': pair.cert })
+  const dir = t.testdir({ 'n1.yml': config, 'ca.crt': pair.cert, 'other.crt': other.cert })
+  const files = ['--config', join(dir, 'alarm.yml'), '--node', join(dir, 'n1.yml'), ...nobody]
   const test = async (smtp: string, more = '') => {
     heard.length = 0
     writeFileSync(join(dir, 'alarm.yml'), `smtp: { ${smtp} }\ntargets: [{ mail: ti@example.com }]\n${more}`)
     const io = memoryIo({}, () => 0)
-    const files = ['--config', join(dir, 'alarm.yml'), '--node', join(dir, 'n1.yml'), ...nobody]
     return { code: await run(['alarm', '--test', ...files], io), err: io.err(), heard: heard.join('\n') }
   }
   const lacks = (url: string) => lacksTls({ url, tls: true })
@@ -576,6 +577,11 @@ t.test('by SMTP, with TLS unless the settings say otherwise', async (t) => {
   const refused = await test(login(`smtps://${secure}`, 'hidden'), 'ca: ca.crt')
   t.match(refused, { code: 1, err: /refuses smtp\.user or smtp\.password \(535\)/ })
   t.notMatch(refused.err, /hidden/)
+
+  t.match(await test(login(`smtps://${secure}`, 'right'), 'ca: other.crt'), { code: 1, err: /certificate/ })
+  const env = { NODE_EXTRA_CA_CERTS: join(dir, 'ca.crt') }
+  const trusting = await start(['alarm', '--test', ...files], { state: dir, env }).ended
+  t.equal(trusting.code, 0, `\`ca\` adds to the authorities of NODE_EXTRA_CA_CERTS: ${trusting.stderr}`)
 })
 
 t.test('a slip in the settings is named', async (t) => {

@@ -1,4 +1,4 @@
-import { rootCertificates } from 'node:tls'
+import { getCACertificates } from 'node:tls'
 import { runUserCommand } from '@tranca/tool/internal/user-command'
 import type { Letter } from './letter.ts'
 import type { AlarmSettings, Smtp, Target } from './settings.ts'
@@ -86,7 +86,7 @@ async function transportTo(smtp: Smtp, ca: string | undefined) {
     secure,
     requireTLS: tls,
     ignoreTLS: !tls,
-    ...(ca !== undefined && { tls: { ca: [...rootCertificates, ca] } }),
+    ...(ca !== undefined && { tls: { ca: [...getCACertificates(), ca] } }),
     ...(user !== undefined && password !== undefined && { auth: { user, pass: password } }),
     dnsTimeout: PATIENCE_MS,
     connectionTimeout: PATIENCE_MS,
