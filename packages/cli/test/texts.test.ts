@@ -7,7 +7,7 @@ import t from 'tap'
 import { exitCodes } from '../src/exit-codes.ts'
 import { explain } from '../src/explain.ts'
 import { run } from '../src/run.ts'
-import { Texts } from '../src/texts/index.ts'
+import { type Language, Texts } from '../src/texts/index.ts'
 import { memoryIo } from './kit.ts'
 
 const texts = new Texts('pt-BR')
@@ -32,6 +32,23 @@ await t.test('an error has a code and values, and the compiler compares the lang
     ).text,
     'n.yml:4: members.0.client: esperava-se uma porta de 1 a 65535 (valor: "h:99999")',
   )
+})
+
+await t.test('a count of one has the singular', async (t) => {
+  const starting = (language: Language, count: number) =>
+    new Texts(language).get('say.devStarting', { count, directory: 'd' })
+  t.strictSame(
+    [starting('en', 1), starting('en', 3), starting('pt-BR', 1), starting('pt-BR', 3)],
+    [
+      'Starting 1 member in d',
+      'Starting 3 members in d',
+      'Iniciando 1 membro em d',
+      'Iniciando 3 membros em d',
+    ],
+  )
+  const replayed = { entries: 2, commands: 1, products: 1 }
+  t.match(new Texts('en').get('say.auditDid', replayed), /2 entries with 1 command\..* 1 product after/)
+  t.match(texts.get('say.auditDid', replayed), /2 entradas com 1 comando foram .* 1 produto após/)
 })
 
 await t.test('a finished sentence is read as the code that made it, also inside another', async (t) => {

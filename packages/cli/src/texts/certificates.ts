@@ -14,7 +14,8 @@ export const certificatesEn = {
     'Renew the certificates; the private keys do not change. Without arguments, it renews those of this member. With an offline authority, it renews all that tranca init has made',
   'help.cert.show':
     'Show whose certificates these are and when they end; exit code 1 if one is not valid now',
-  'say.certInit': '{members} members of {cluster} have certificates now. The authority is {ca}.',
+  'say.certInit':
+    '{members} {members:member|members} of {cluster} {members:has a certificate|have certificates} now. The authority is {ca}.',
   'say.certCopy':
     "Copy {ca} and each member's own .crt and .key to the folder of its configuration. The key must belong to the user that runs the node. Add the lines above to that configuration.",
   'say.certTry': 'Then try: tranca status --ca {ca:arg} --cert {cert:arg} --key {key:arg}',
@@ -90,7 +91,8 @@ export const certificatesPtBr: Readonly<Record<keyof typeof certificatesEn, stri
     'Renova os certificados; as chaves privadas não mudam. Sem argumentos, renova os deste membro. Com uma autoridade offline, renova todos os que o tranca init criou',
   'help.cert.show':
     'Mostra de quem são os certificados e até quando valem; código de saída 1 se algum não vale agora',
-  'say.certInit': '{members} membros de {cluster} agora têm certificado. A autoridade é {ca}.',
+  'say.certInit':
+    '{members} {members:membro|membros} de {cluster} agora {members:tem|têm} certificado. A autoridade é {ca}.',
   'say.certCopy':
     'Copie {ca} e o .crt e o .key de cada membro para a pasta da configuração dele. A chave precisa pertencer ao usuário que executa o nó. Acrescente as linhas acima a essa configuração.',
   'say.certTry': 'Depois, experimente: tranca status --ca {ca:arg} --cert {cert:arg} --key {key:arg}',

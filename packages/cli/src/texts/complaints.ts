@@ -129,7 +129,8 @@ const en = {
   notSxe: 'line {line}: this is SXF, which has single numbers and no counters; export SXE',
   columnTwice: 'line {line}: "{first}" and "{second}" are both the column {column}; remove one',
   columnsUnused: 'line {line}: {found} would not be used; rename to {known}, or remove',
-  cellCount: 'line {line}: {cells} cells for {count} titles; look for a separator too many or too few',
+  cellCount:
+    'line {line}: {cells} {cells:cell|cells} for {count} {count:title|titles}; look for a separator too many or too few',
   controlCharacter: "line {line}: '{counter}' has a control character, such as a tab or a line break",
   columnMissing: 'line {line}: the column "{column}" is missing, and the cluster has \'{scoped}\'',
   lookalike:
@@ -146,7 +147,7 @@ const en = {
   ambiguous: "line {line}: '{name}' may be '{first}' or '{second}'; give the full name and the company",
   onlyLetters: "line {line}: '{last}' is not a number of a sequence",
   hasLetters: "line {line}: '{last}' has letters, and the numbers of '{name}' have none",
-  otherWidth: "line {line}: '{last}' has {length} digits, and '{name}' has {width}",
+  otherWidth: "line {line}: '{last}' has {length} {length:digit|digits}, and '{name}' has {width}",
   noPeriod: "line {line}: the period is missing, and other lines of '{name}' have one",
 } as const
 
@@ -277,7 +278,8 @@ const ptBr = {
   notSxe: 'linha {line}: esta é a SXF, que tem números avulsos e não contadores; exporte a SXE',
   columnTwice: 'linha {line}: "{first}" e "{second}" são a mesma coluna ({column}); remova uma',
   columnsUnused: 'linha {line}: {found}: a leitura ignoraria isso; renomeie para {known}, ou remova',
-  cellCount: 'linha {line}: {cells} células para {count} títulos; procure um separador a mais ou a menos',
+  cellCount:
+    'linha {line}: {cells} {cells:célula|células} para {count} {count:título|títulos}; procure um separador a mais ou a menos',
   controlCharacter:
     "linha {line}: '{counter}' tem um caractere de controle, como tabulação ou quebra de linha",
   columnMissing: 'linha {line}: falta a coluna "{column}", e o cluster tem \'{scoped}\'',
@@ -295,7 +297,7 @@ const ptBr = {
   ambiguous: "linha {line}: '{name}' pode ser '{first}' ou '{second}'; informe o nome completo e a empresa",
   onlyLetters: "linha {line}: '{last}' não é um número de sequência",
   hasLetters: "linha {line}: '{last}' tem letras, e os números de '{name}' não têm",
-  otherWidth: "linha {line}: '{last}' tem {length} dígitos, e '{name}' tem {width}",
+  otherWidth: "linha {line}: '{last}' tem {length} {length:dígito|dígitos}, e '{name}' tem {width}",
   noPeriod: "linha {line}: falta o período, e outras linhas de '{name}' têm um",
 } as const
 

@@ -10,7 +10,7 @@ export const declarationsEn = {
   'declaration.number': 'gap {gap}: an invoice has a number from 1 to {max}',
   'declaration.character': "gap {gap}: the reason has the character '{value}', which an invoice cannot have",
   'declaration.reason':
-    "gap {gap}: the reason '{value}' has {length} characters, expected {min} to {max}; give one with --reason",
+    "gap {gap}: the reason '{value}' has {length} {length:character|characters}, expected {min} to {max}; give one with --reason",
 } as const
 
 export const declarationsPtBr: Readonly<Record<keyof typeof declarationsEn, string>> = {
@@ -24,5 +24,5 @@ export const declarationsPtBr: Readonly<Record<keyof typeof declarationsEn, stri
   'declaration.number': 'lacuna {gap}: uma nota tem um número de 1 a {max}',
   'declaration.character': "lacuna {gap}: o motivo tem o caractere '{value}', que uma nota não aceita",
   'declaration.reason':
-    "lacuna {gap}: o motivo '{value}' tem {length} caracteres, esperava-se de {min} a {max}; informe um com --reason",
+    "lacuna {gap}: o motivo '{value}' tem {length} {length:caractere|caracteres}, esperava-se de {min} a {max}; informe um com --reason",
 }

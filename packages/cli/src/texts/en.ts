@@ -790,7 +790,7 @@ export const en = {
   'say.noneHere':
     'Nothing to show in namespace {here}. There are entries in: {others}.\nTo see them, add: -n {other:arg}',
   'say.rowsRead': '{count} rows read…',
-  'say.more': 'There are more rows: {limit} of {total} are shown. For all: --limit {total}',
+  'say.more': 'There are more rows: {limit} of {total} {limit:is|are} shown. For all: --limit {total}',
   'say.cut': 'A list is cut: the first {shown} of {total} are shown.',
   'say.perhapsCut':
     'A list may be cut: the first {shown} are shown, and the leader does not say of how many.',
@@ -798,7 +798,8 @@ export const en = {
   'say.acquired':
     'Acquired: {names}. Token {token}, session {session}, yours until {until}. Release it with: tranca lock release {names:arg}{namespace:options}',
   'say.downgraded': 'Shared from now on: {names}. It is still yours until {until}.',
-  'say.tokenForEach': '--token: {tokens} tokens for {names} names. Give one for all, or one for each name.',
+  'say.tokenForEach':
+    '--token: {tokens} tokens for {names} {names:name|names}. Give one for all, or one for each name.',
   'say.taken': "Taken away: '{name}' (holders: {ended}).",
   'say.undone': '{counter} is back at {last}. The history of the cluster keeps the jump.',
   'say.undoneNew': '{counter} begins again, as if it had never been used.',
@@ -822,8 +823,8 @@ export const en = {
   'say.reportTooOld':
     '{file}: by its date, it is older than the oldest digest that the cluster keeps, of {at}. So it can be neither confirmed nor refuted.',
   'say.reported': 'Digest {digest}. Any member confirms it: tranca audit DIRECTORY --report FILE',
-  'say.importQuestion': 'Set {count} sequences to these numbers?',
-  'say.importDry': 'Nothing was changed. {count} sequences would be set.',
+  'say.importQuestion': 'Set {count} {count:sequence to this number|sequences to these numbers}?',
+  'say.importDry': 'Nothing was changed. {count} {count:sequence|sequences} would be set.',
   'say.imported': 'Set: {set}. Left as they are: {left}. Namespace: {namespace}.',
   'say.sessionEnded':
     'Session {session} has ended. Everything that it held is free, except its numbers: they stay in doubt, unless their program has allowed their reuse.',
@@ -894,23 +895,23 @@ export const en = {
   'say.verifyFine': '{directory}: no problems found.',
   'say.verifyProblems': '{directory}: problems found: {count}.',
   'say.auditFrom':
-    'cluster {cluster}, node {node}: checkpoint at entry {index} with {rows} rows, then entries {from} to {commit}',
+    'cluster {cluster}, node {node}: checkpoint at entry {index} with {rows} {rows:row|rows}, then entries {from} to {commit}',
   'say.auditNothingAfter':
-    'cluster {cluster}, node {node}: checkpoint at entry {index} with {rows} rows, and nothing committed after it',
+    'cluster {cluster}, node {node}: checkpoint at entry {index} with {rows} {rows:row|rows}, and nothing committed after it',
   'say.auditConverted':
     'Entries of an older feature level: {count}. They were converted, and only the state after the last one is checked.',
   'say.auditDid':
-    'Replayed {entries} entries with {commands} commands. Checked the invariants after each entry, and the units of {products} products after each command.',
+    'Replayed {entries} {entries:entry|entries} with {commands} {commands:command|commands}. Checked the invariants after each entry, and the units of {products} {products:product|products} after each command.',
   'say.auditUncommitted':
-    'Not checked: {count} entries at the end of the log. This directory does not show whether they were committed.',
+    'Not checked: {count} {count:entry|entries} at the end of the log. This directory does not show whether {count:it was|they were} committed.',
   'say.auditUnclean': 'The node is running, or was not stopped cleanly. Stop it first.',
   'say.auditFine': '{directory}: every step is correct.',
   'say.auditInvariant': '{directory}: after entry {index} the state contradicts itself: {text}',
   'say.auditUnits':
-    '{directory}: after entry {index}, product {product} ({name}) in {installation}: {units} units in use, {inForce} in force.',
+    '{directory}: after entry {index}, product {product} ({name}) in {installation}: {units} {units:unit|units} in use, {inForce} in force.',
   'say.auditUnreadable': '{directory}: entry {index} cannot be read: {text}',
   'say.auditOperations': 'Commands of this entry up to that point: {operations}',
-  'say.devStarting': 'Starting {count} members in {directory}',
+  'say.devStarting': 'Starting {count} {count:member|members} in {directory}',
   'say.supportBundle':
     '{file} is ready. Private keys, tokens and passwords were removed; names of machines and users are in it. Look through it before you send it: {parts}',
   'say.renewCopy':
@@ -936,8 +937,10 @@ export const en = {
     '{name} stopped unexpectedly ({reason}). Its log: {log}. To start it again, in another terminal: tranca node start --config {config:arg}',
   'say.leaderBehindCut': 'The leader {name} runs, but the line to it is cut. Run: tranca doctor',
   'say.leaderSlow': 'The leader {name} answers slowly, but the others follow it. Look at its load',
-  'say.votesShort': '{there} of {all} voters are up: nobody leads. Start the missing members',
-  'say.votesNone': '{there} of {all} voters are up: if one more fails, the cluster stops',
+  'say.votesShort':
+    '{there} of {all} {all:voter|voters} {there:is|are} up: nobody leads. Start the missing members',
+  'say.votesNone':
+    '{there} of {all} {all:voter|voters} {there:is|are} up: if one more fails, the cluster stops',
   'say.lineCut': '{from} and {to} do not reach each other. Run: tranca doctor',
   'say.diskHangs': 'The disk of {name} hangs. Check the storage of that machine.',
   'say.votesBridge': '{there} of {all} voters are up, but if {name} fails, the cluster stops',
@@ -950,7 +953,7 @@ export const en = {
     'Still on an older version: {names}. What only the newer version can do is refused until all members run it.',
   'say.unheard':
     'Version not known yet: {names}. What only the newer version can do is refused until all members have said that they run it.',
-  'say.paths': 'Paths between members: {works} of {all} work',
+  'say.paths': 'Paths between members: {works} of {all} {works:works|work}',
   'say.pathBroken': '{from} does not reach {to} at {address}: {reason}',
   'say.countsLine':
     'sessions {sessions}  locks {locks}  codes {codes}  semaphores {semaphores}  sequences {sequences}  waiting {waiting}',
@@ -996,7 +999,8 @@ export const en = {
   'say.place': 'A new request would wait at place {place} of the queue; {queued} waiting now.',
   'say.mayComeFree': 'A unit may become free in {wait}.',
   'say.period': 'From {from} to {to}.',
-  'say.peaks': 'Peaks so far: {units} units, {connections} connections, {sessions} sessions.',
+  'say.peaks':
+    'Peaks so far: {units} {units:unit|units}, {connections} {connections:connection|connections}, {sessions} {sessions:session|sessions}.',
   'say.metric': 'Product {product}: {value} of {limit}.',
   'say.assigned': "'{user}' has a unit of product {product}: {assigned} of {total} assigned.",
   'say.unassigned.free':
@@ -1018,8 +1022,8 @@ export const en = {
   'say.seeLoans': 'To see the loans: tranca license borrowed',
   'say.homologationApart': 'Homologation, which the contract does not count:',
   'say.endsBeforeDay': 'The period ends before {to}. To include that day, write --to {to}T23:59.',
-  'say.usageKept': 'Usage and refusals are kept for {days} days.',
-  'say.usageForgotten': 'Usage and refusals older than {days} days will be deleted.',
+  'say.usageKept': 'Usage and refusals are kept for {days} {days:day|days}.',
+  'say.usageForgotten': 'Usage and refusals older than {days} {days:day|days} will be deleted.',
   'say.rulesSame': 'The rules do not change.',
   'say.rulesMore': 'and {count} more',
   'say.rulesWouldEnd': 'Grants that would end at once: {ended}.',
@@ -1045,7 +1049,7 @@ export const en = {
     "License {serial} for '{customer}' ({id}), installation {installationId}, valid from {from} to {until}.",
   'say.emergencyKey':
     'Emergency key {serial} for installation {installationId}, on {day} only ({number} of 5).',
-  'say.validated': 'Last online validation: {when}. Allowed without one: {days} days.',
+  'say.validated': 'Last online validation: {when}. Allowed without one: {days} {days:day|days}.',
   'say.processorFeature': 'For a processor license, this machine asks for the feature {feature}.',
   'say.cores': '{cores} ({counted})',
   'say.missingPart':
@@ -1080,7 +1084,7 @@ export const en = {
   'say.siteReplaced': 'The next cluster that joins as {site} takes its place.',
   'say.siteRemoved': '{site} was removed. It gets no more units.',
   'say.siteDelegated':
-    '{site} may have {min} to {max} units of product {product}. It fetches them within a minute.',
+    '{site} may have {min} to {max} {max:unit|units} of product {product}. It fetches them within a minute.',
   'say.siteRecalled': '{site} gets no more units, and gives back what is free within a minute.',
   'say.siteStillHas':
     '{site} still has {count}. They are free when their users leave, at the latest at {until}.',
@@ -1089,11 +1093,11 @@ export const en = {
   'say.siteNotSeen': '{site} has not joined yet. At the site: tranca site join --center ADDRESS',
   'say.siteNone': 'This cluster is no site: its license key names no center.',
   'say.siteEmpty': '{site} has no units from the center now.',
-  'say.siteJoined': 'Joined the center {center}: {count} units fetched.',
+  'say.siteJoined': 'Joined the center {center}: {count} {count:unit|units} fetched.',
   'say.siteService': 'Now let the service renew them: systemctl enable --now tranca-site',
   'say.siteRun': 'Now keep this command running: tranca site run --config {file:arg}',
-  'say.siteLent': '{count} units fetched or renewed.',
-  'say.siteReturned': '{count} units given back to the center.',
+  'say.siteLent': '{count} {count:unit|units} fetched or renewed.',
+  'say.siteReturned': '{count} {count:unit|units} given back to the center.',
   'say.siteShort': 'The center has no more free units of {products}.',
   'say.siteNumbers': 'This cluster issues numbers of the center now: {range}.',
   'say.siteNumbersRefused': 'Numbers that the center gave to this site do not fit. {message}',
@@ -1142,7 +1146,7 @@ export const en = {
   'cause.DEV_DIRECTORY_FOREIGN':
     '{directory} contains something other than a development cluster, so it was not removed. Choose another folder with --dir.',
   'cause.DEV_MEMBERS_DIFFER':
-    '{directory} contains a cluster of {found} members, so --members {asked} does not fit. Omit --members; or replace that cluster with a new one with --fresh; or choose another folder with --dir.',
+    '{directory} contains a cluster of {found} {found:member|members}, so --members {asked} does not fit. Omit --members; or replace that cluster with a new one with --fresh; or choose another folder with --dir.',
   'cause.DEV_PORTS_DIFFER':
     '{directory} contains a cluster that listens on {found}, so --port {asked} does not fit. Omit --port; or replace that cluster with a new one with --fresh; or choose another folder with --dir.',
   'cause.DEV_PORT_IN_USE':

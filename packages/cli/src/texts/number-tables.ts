@@ -41,7 +41,8 @@ export const numberTablesEn = {
   'held.notWithTables': '--tables sets all counters that the tables have, and takes no {given}.',
   'tables.uncounted':
     'the output does not say how many rows it has, so it may be cut off. Use this query:\n{query}',
-  'tables.cut': 'the table has {expected} rows, and {count} have arrived. Run the query again.',
+  'tables.cut':
+    'the table has {expected} {expected:row|rows}, and {count} {count:has|have} arrived. Run the query again.',
   'tables.column': 'the column "{column}" is missing. Use this query:\n{query}',
   'tables.cell':
     "line {line}: '{value}' is no value of the column {column}. Give the output as the database prints it, with all digits (SQL*Plus: SET NUMWIDTH 20 LINESIZE 300).",
@@ -91,7 +92,8 @@ export const numberTablesPtBr: Readonly<Record<keyof typeof numberTablesEn, stri
   'held.notWithTables': '--tables define todos os contadores que as tabelas têm, e não aceita {given}.',
   'tables.uncounted':
     'a saída não diz quantas linhas tem, e pode estar incompleta. Use esta consulta:\n{query}',
-  'tables.cut': 'a tabela tem {expected} linhas, e chegaram {count}. Execute a consulta de novo.',
+  'tables.cut':
+    'a tabela tem {expected} {expected:linha|linhas}, e {count:chegou|chegaram} {count}. Execute a consulta de novo.',
   'tables.column': 'falta a coluna "{column}". Use esta consulta:\n{query}',
   'tables.cell':
     "linha {line}: '{value}' não é um valor da coluna {column}. Informe a saída como o banco a mostra, com todos os dígitos (SQL*Plus: SET NUMWIDTH 20 LINESIZE 300).",

@@ -803,7 +803,7 @@ export const ptBr: Readonly<Record<TextKey, string>> = {
   'say.noneHere':
     'Nada a mostrar no namespace {here}. Há registros em: {others}.\nPara vê-los, acrescente: -n {other:arg}',
   'say.rowsRead': '{count} linhas lidas…',
-  'say.more': 'Há mais linhas: aparecem {limit} de {total}. Para todas: --limit {total}',
+  'say.more': 'Há mais linhas: {limit:aparece|aparecem} {limit} de {total}. Para todas: --limit {total}',
   'say.cut': 'Uma lista foi cortada: aparecem os primeiros {shown} de {total}.',
   'say.perhapsCut':
     'Uma lista pode ter sido cortada: aparecem os primeiros {shown}, e o líder não informa o total.',
@@ -812,7 +812,7 @@ export const ptBr: Readonly<Record<TextKey, string>> = {
     'Trava obtida: {names}. Token {token}, sessão {session}, sua até {until}. Libere com: tranca lock release {names:arg}{namespace:options}',
   'say.downgraded': 'Trava agora compartilhada: {names}. Ela continua sua até {until}.',
   'say.tokenForEach':
-    '--token: {tokens} tokens para {names} nomes. Informe um para todos, ou um para cada nome.',
+    '--token: {tokens} tokens para {names} {names:nome|nomes}. Informe um para todos, ou um para cada nome.',
   'say.taken': "Retomado: '{name}' (donos: {ended}).",
   'say.undone': '{counter} voltou para {last}. O histórico do cluster guarda o salto.',
   'say.undoneNew': '{counter} recomeça, como se nunca tivesse sido usada.',
@@ -837,8 +837,8 @@ export const ptBr: Readonly<Record<TextKey, string>> = {
   'say.reportTooOld':
     '{file}: pela data, é anterior ao digest mais antigo que o cluster guarda, de {at}. Por isso, não pode ser confirmado nem refutado.',
   'say.reported': 'Digest {digest}. Qualquer membro o confirma: tranca audit DIRETÓRIO --report ARQUIVO',
-  'say.importQuestion': 'Definir {count} sequências com estes números?',
-  'say.importDry': 'Nada foi alterado. {count} sequências seriam definidas.',
+  'say.importQuestion': 'Definir {count} {count:sequência com este número|sequências com estes números}?',
+  'say.importDry': 'Nada foi alterado. {count} {count:sequência seria definida|sequências seriam definidas}.',
   'say.imported': 'Definidas: {set}. Mantidas como estão: {left}. Namespace: {namespace}.',
   'say.sessionEnded':
     'A sessão {session} foi encerrada. Tudo o que ela tinha está livre, exceto os números: eles ficam em dúvida, a menos que o programa tenha permitido reutilizá-los.',
@@ -910,23 +910,23 @@ export const ptBr: Readonly<Record<TextKey, string>> = {
   'say.verifyFine': '{directory}: nenhum problema encontrado.',
   'say.verifyProblems': '{directory}: problemas encontrados: {count}.',
   'say.auditFrom':
-    'cluster {cluster}, nó {node}: checkpoint na entrada {index} com {rows} linhas, depois as entradas {from} a {commit}',
+    'cluster {cluster}, nó {node}: checkpoint na entrada {index} com {rows} {rows:linha|linhas}, depois as entradas {from} a {commit}',
   'say.auditNothingAfter':
-    'cluster {cluster}, nó {node}: checkpoint na entrada {index} com {rows} linhas, e nada confirmado depois dele',
+    'cluster {cluster}, nó {node}: checkpoint na entrada {index} com {rows} {rows:linha|linhas}, e nada confirmado depois dele',
   'say.auditConverted':
     'Entradas de um nível de recursos anterior: {count}. Elas foram convertidas, e só o estado após a última é conferido.',
   'say.auditDid':
-    '{entries} entradas com {commands} comandos foram reaplicadas. As invariantes foram conferidas após cada entrada, e as unidades de {products} produtos após cada comando.',
+    '{entries} {entries:entrada|entradas} com {commands} {commands:comando|comandos} {entries:foi reaplicada|foram reaplicadas}. As invariantes foram conferidas após cada entrada, e as unidades de {products} {products:produto|produtos} após cada comando.',
   'say.auditUncommitted':
-    'Não conferidas: {count} entradas no fim do log. Este diretório não mostra se elas foram confirmadas.',
+    'Não {count:conferida|conferidas}: {count} {count:entrada|entradas} no fim do log. Este diretório não mostra se {count:ela foi confirmada|elas foram confirmadas}.',
   'say.auditUnclean': 'O nó está em execução ou não foi parado corretamente. Pare-o antes.',
   'say.auditFine': '{directory}: todos os passos estão corretos.',
   'say.auditInvariant': '{directory}: após a entrada {index} o estado se contradiz: {text}',
   'say.auditUnits':
-    '{directory}: após a entrada {index}, produto {product} ({name}) em {installation}: {units} unidades em uso, {inForce} em vigor.',
+    '{directory}: após a entrada {index}, produto {product} ({name}) em {installation}: {units} {units:unidade|unidades} em uso, {inForce} em vigor.',
   'say.auditUnreadable': '{directory}: a entrada {index} não pode ser lida: {text}',
   'say.auditOperations': 'Comandos desta entrada até esse ponto: {operations}',
-  'say.devStarting': 'Iniciando {count} membros em {directory}',
+  'say.devStarting': 'Iniciando {count} {count:membro|membros} em {directory}',
   'say.supportBundle':
     '{file} está pronto. Chaves privadas, tokens e senhas foram removidos; nomes de máquinas e usuários estão nele. Olhe antes de enviar: {parts}',
   'say.renewCopy':
@@ -952,8 +952,9 @@ export const ptBr: Readonly<Record<TextKey, string>> = {
     '{name} parou inesperadamente ({reason}). O log dele: {log}. Para iniciá-lo de novo, em outro terminal: tranca node start --config {config:arg}',
   'say.leaderBehindCut': 'O líder {name} está no ar, mas o link até ele caiu. Execute: tranca doctor',
   'say.leaderSlow': 'O líder {name} responde devagar, mas os outros o seguem. Veja a carga dele',
-  'say.votesShort': '{there} de {all} membros com voto no ar: ninguém lidera. Inicie os que faltam',
-  'say.votesNone': '{there} de {all} membros com voto no ar: se mais um falhar, o cluster para',
+  'say.votesShort':
+    '{there} de {all} {all:membro|membros} com voto no ar: ninguém lidera. Inicie os que faltam',
+  'say.votesNone': '{there} de {all} {all:membro|membros} com voto no ar: se mais um falhar, o cluster para',
   'say.lineCut': '{from} e {to} não se alcançam. Execute: tranca doctor',
   'say.diskHangs': 'O disco de {name} travou. Verifique o armazenamento dessa máquina.',
   'say.votesBridge': '{there} de {all} membros com voto no ar, mas, se {name} falhar, o cluster para',
@@ -966,7 +967,7 @@ export const ptBr: Readonly<Record<TextKey, string>> = {
     'Ainda em versão anterior: {names}. O que só a versão mais nova sabe fazer é recusado até que todos os membros a usem.',
   'say.unheard':
     'Versão ainda desconhecida: {names}. O que só a versão mais nova sabe fazer é recusado até que todos os membros informem que a usam.',
-  'say.paths': 'Caminhos entre os membros: {works} de {all} funcionam',
+  'say.paths': 'Caminhos entre os membros: {works} de {all} {works:funciona|funcionam}',
   'say.pathBroken': '{from} não alcança {to} em {address}: {reason}',
   'say.countsLine':
     'sessões {sessions}  travas {locks}  códigos {codes}  semáforos {semaphores}  sequências {sequences}  esperando {waiting}',
@@ -1014,21 +1015,23 @@ export const ptBr: Readonly<Record<TextKey, string>> = {
   'say.place': 'Um novo pedido ficaria no lugar {place} da fila; {queued} esperando agora.',
   'say.mayComeFree': 'Uma unidade pode ficar livre em {wait}.',
   'say.period': 'De {from} a {to}.',
-  'say.peaks': 'Picos até agora: {units} unidades, {connections} conexões, {sessions} sessões.',
+  'say.peaks':
+    'Picos até agora: {units} {units:unidade|unidades}, {connections} {connections:conexão|conexões}, {sessions} {sessions:sessão|sessões}.',
   'say.metric': 'Produto {product}: {value} de {limit}.',
-  'say.assigned': "'{user}' tem uma unidade do produto {product}: {assigned} de {total} atribuídas.",
+  'say.assigned':
+    "'{user}' tem uma unidade do produto {product}: {assigned} de {total} {assigned:atribuída|atribuídas}.",
   'say.unassigned.free':
-    "'{user}' não tem mais uma unidade do produto {product}, e ela está livre. {assigned} de {total} atribuídas.",
+    "'{user}' não tem mais uma unidade do produto {product}, e ela está livre. {assigned} de {total} {assigned:atribuída|atribuídas}.",
   'say.unassigned.over':
-    "'{user}' não tem mais a atribuição do produto {product}. Nenhuma unidade fica livre para outros, porque o uso do produto estava acima do limite. {assigned} de {total} atribuídas.",
+    "'{user}' não tem mais a atribuição do produto {product}. Nenhuma unidade fica livre para outros, porque o uso do produto estava acima do limite. {assigned} de {total} {assigned:atribuída|atribuídas}.",
   'say.productOver': 'O produto {product} está acima do limite em {installation}: {used} de {total} em uso.',
   'say.productDropped': 'O produto {product} não está mais na chave, mas continua em uso em {installation}.',
   'say.refusalsNotKept':
     'Pode ter havido usuários recusados: o cluster não guarda recusas. Para guardá-las, escolha um número de dias na página Política do monitor.',
   'say.unassigned.waits':
-    "'{user}' não tem mais uma unidade do produto {product}. Outros podem tê-la em {wait}, como a chave pede. {assigned} de {total} atribuídas.",
+    "'{user}' não tem mais uma unidade do produto {product}. Outros podem tê-la em {wait}, como a chave pede. {assigned} de {total} {assigned:atribuída|atribuídas}.",
   'say.unassigned.inUse':
-    "'{user}' ainda está trabalhando com a unidade do produto {product}, e ela fica com ele até o fim. {assigned} de {total} atribuídas. Veja: tranca license named",
+    "'{user}' ainda está trabalhando com a unidade do produto {product}, e ela fica com ele até o fim. {assigned} de {total} {assigned:atribuída|atribuídas}. Veja: tranca license named",
   'say.rulesVersion': 'Versão {version} das regras.',
   'say.usageFrom': 'O cluster tem dados a partir de {from}.',
   'say.usageNone': 'O cluster não tem dados de uso.',
@@ -1036,8 +1039,8 @@ export const ptBr: Readonly<Record<TextKey, string>> = {
   'say.seeLoans': 'Para ver os empréstimos: tranca license borrowed',
   'say.homologationApart': 'Homologação, que não conta para o contrato:',
   'say.endsBeforeDay': 'O período termina antes de {to}. Para incluir esse dia, escreva --to {to}T23:59.',
-  'say.usageKept': 'Uso e recusas são guardados por {days} dias.',
-  'say.usageForgotten': 'Uso e recusas com mais de {days} dias serão apagados.',
+  'say.usageKept': 'Uso e recusas são guardados por {days} {days:dia|dias}.',
+  'say.usageForgotten': 'Uso e recusas com mais de {days} {days:dia|dias} serão apagados.',
   'say.rulesSame': 'As regras não mudam.',
   'say.rulesMore': 'e mais {count}',
   'say.rulesWouldEnd': 'Concessões que terminariam na hora: {ended}.',
@@ -1064,7 +1067,7 @@ export const ptBr: Readonly<Record<TextKey, string>> = {
     "Licença {serial} para '{customer}' ({id}), instalação {installationId}, válida de {from} a {until}.",
   'say.emergencyKey':
     'Chave de emergência {serial} da instalação {installationId}, válida só em {day} ({number} de 5).',
-  'say.validated': 'Última validação on-line: {when}. Tolerância: {days} dias.',
+  'say.validated': 'Última validação on-line: {when}. Tolerância: {days} {days:dia|dias}.',
   'say.processorFeature': 'Licença de processador desta máquina: funcionalidade {feature}.',
   'say.cores': '{cores} ({counted})',
   'say.missingPart': 'Seria recusado: o produto conta por {part}, e o pedido não informa isso.',
@@ -1099,7 +1102,7 @@ export const ptBr: Readonly<Record<TextKey, string>> = {
   'say.siteReplaced': 'O próximo cluster que entrar como {site} toma o lugar.',
   'say.siteRemoved': '{site} foi removida. Ela não recebe mais unidades.',
   'say.siteDelegated':
-    '{site} pode ter de {min} a {max} unidades do produto {product}. Ela as busca em um minuto.',
+    '{site} pode ter de {min} a {max} {max:unidade|unidades} do produto {product}. Ela {max:a|as} busca em um minuto.',
   'say.siteRecalled': '{site} não recebe mais unidades e devolve as livres em um minuto.',
   'say.siteStillHas':
     '{site} ainda tem {count}. Elas ficam livres quando os usuários saírem, no máximo em {until}.',
@@ -1108,11 +1111,11 @@ export const ptBr: Readonly<Record<TextKey, string>> = {
   'say.siteNotSeen': '{site} ainda não entrou. Na filial: tranca site join --center ENDEREÇO',
   'say.siteNone': 'Este cluster não é uma filial: a chave de licença dele não indica nenhum centro.',
   'say.siteEmpty': '{site} não tem unidades do centro agora.',
-  'say.siteJoined': 'Entrou no centro {center}: {count} unidades buscadas.',
+  'say.siteJoined': 'Entrou no centro {center}: {count} {count:unidade buscada|unidades buscadas}.',
   'say.siteService': 'Agora deixe o serviço renová-las: systemctl enable --now tranca-site',
   'say.siteRun': 'Agora mantenha este comando rodando: tranca site run --config {file:arg}',
-  'say.siteLent': '{count} unidades buscadas ou renovadas.',
-  'say.siteReturned': '{count} unidades devolvidas ao centro.',
+  'say.siteLent': '{count} {count:unidade buscada ou renovada|unidades buscadas ou renovadas}.',
+  'say.siteReturned': '{count} {count:unidade devolvida|unidades devolvidas} ao centro.',
   'say.siteShort': 'O centro não tem mais unidades livres de {products}.',
   'say.siteNumbers': 'Agora este cluster emite números do centro: {range}.',
   'say.siteNumbersRefused': 'Números que o centro deu a esta filial não servem aqui. {message}',
@@ -1161,7 +1164,7 @@ export const ptBr: Readonly<Record<TextKey, string>> = {
   'cause.DEV_DIRECTORY_FOREIGN':
     '{directory} contém algo que não é um cluster de desenvolvimento, por isso não foi removido. Indique outra pasta com --dir.',
   'cause.DEV_MEMBERS_DIFFER':
-    '{directory} contém um cluster de {found} membros, e --members {asked} não combina com ele. Omita --members; ou troque esse cluster por um novo com --fresh; ou indique outra pasta com --dir.',
+    '{directory} contém um cluster de {found} {found:membro|membros}, e --members {asked} não combina com ele. Omita --members; ou troque esse cluster por um novo com --fresh; ou indique outra pasta com --dir.',
   'cause.DEV_PORTS_DIFFER':
     '{directory} contém um cluster que atende em {found}, e --port {asked} não combina com ele. Omita --port; ou troque esse cluster por um novo com --fresh; ou indique outra pasta com --dir.',
   'cause.DEV_PORT_IN_USE':

@@ -105,7 +105,8 @@ export const reconcileEn = {
   'reconcile.large':
     'This is a large table. One run takes up to {max} documents, and allows {megabytes} MB of the heap for their numbers. If there are more, compare one company, branch or period at a time.',
   'reconcile.amendments': 'Amendments that were passed over (a number with a suffix such as -1): {count}.',
-  'reconcile.otherCount': '--rows: {rows} rows were expected, and {count} have arrived',
+  'reconcile.otherCount':
+    '--rows: {rows} {rows:row was|rows were} expected, and {count} {count:has|have} arrived',
   'reconcile.needsCount':
     "--repair needs to know that no row is missing. Keep the query's count of rows, such as '(12 rows)' (mariadb and mysql print it with -vv), or give --rows.",
   'reconcile.is.twice': 'on two documents',
@@ -291,7 +292,8 @@ export const reconcilePtBr: Readonly<Record<keyof typeof reconcileEn, string>> =
   'reconcile.large':
     'Esta tabela é grande. Uma execução aceita até {max} documentos, e prevê {megabytes} MB do heap para os números deles. Se houver mais, compare uma empresa, filial ou período de cada vez.',
   'reconcile.amendments': 'Retificações ignoradas (um número com um sufixo como -1): {count}.',
-  'reconcile.otherCount': '--rows: esperavam-se {rows} linhas, e chegaram {count}',
+  'reconcile.otherCount':
+    '--rows: {rows:esperava-se|esperavam-se} {rows} {rows:linha|linhas}, e {count:chegou|chegaram} {count}',
   'reconcile.needsCount':
     "--repair precisa saber que não falta nenhuma linha. Mantenha a contagem da consulta, como '(12 linhas)' (mariadb e mysql a mostram com -vv), ou informe --rows.",
   'reconcile.is.twice': 'em dois documentos',

@@ -60,7 +60,8 @@ export const setupEn = {
     "Keep the lost machines switched off until you have run 'tranca node repair' on them: together they could serve again from their old data.",
   'say.rejoinOther':
     'this token is for another machine ({name}, at {peer}); expected the token for the member of this one. Nothing was changed',
-  'say.restored': 'Restored as incarnation {incarnation}, from index {index}. {sessions} sessions ended.',
+  'say.restored':
+    'Restored as incarnation {incarnation}, from index {index}. {sessions} {sessions:session|sessions} ended.',
   'say.restoredOthers':
     "Now start this node. Then start {others} with empty directories ('tranca node repair' sets the old one aside): they join automatically.",
   'say.restoredHeld':
@@ -237,7 +238,7 @@ export const setupEn = {
   'say.restoredHardlock':
     'The license key lists hardlock {serial} of this machine. Other members with a new TPM need a new key: tranca hardlock tpm request --all --out FILE',
   'say.restoredNoHardlock':
-    'IMPORTANT: the license key needs a hardlock, and this machine has none of those\nthat it lists ({serials}).\nUntil a member has one, nobody gets a license, and after {minutes} minutes no locks\nor numbers either. A listed dongle or TPM works at once. With new TPMs, first\nget an emergency key for today, from the vendor or with:\n  tranca key emergency --reason TEXT\nThen let the other machines join, send this request to the vendor, and install\nthe answer:\n  tranca hardlock tpm request --all --out request.json',
+    'IMPORTANT: the license key needs a hardlock, and this machine has none of those\nthat it lists ({serials}).\nUntil a member has one, nobody gets a license, and after {minutes} {minutes:minute|minutes} no locks\nor numbers either. A listed dongle or TPM works at once. With new TPMs, first\nget an emergency key for today, from the vendor or with:\n  tranca key emergency --reason TEXT\nThen let the other machines join, send this request to the vendor, and install\nthe answer:\n  tranca hardlock tpm request --all --out request.json',
   'cause.joinTokenUnknown':
     'The member at {address} does not know this token: it was canceled, or a newer one replaced it. Nothing was changed. For a new one, run on a member: tranca member invite NAME',
   'cause.joinTokenUsed':
@@ -325,7 +326,7 @@ export const setupPtBr: Readonly<Record<keyof typeof setupEn, string>> = {
   'say.rejoinOther':
     'este token é para outra máquina ({name}, em {peer}); esperava-se o token do membro desta. Nada foi alterado',
   'say.restored':
-    'Restaurado como encarnação {incarnation}, a partir do índice {index}. {sessions} sessões foram encerradas.',
+    'Restaurado como encarnação {incarnation}, a partir do índice {index}. {sessions} {sessions:sessão foi encerrada|sessões foram encerradas}.',
   'say.restoredOthers':
     "Agora inicie este nó. Depois inicie {others} com diretórios vazios ('tranca node repair' guarda o antigo): eles entram sozinhos.",
   'say.restoredHeld':
@@ -506,7 +507,7 @@ export const setupPtBr: Readonly<Record<keyof typeof setupEn, string>> = {
   'say.restoredHardlock':
     'A chave de licença lista o hardlock {serial} desta máquina. Outros membros com um TPM novo precisam de uma chave nova: tranca hardlock tpm request --all --out ARQUIVO',
   'say.restoredNoHardlock':
-    'IMPORTANTE: a chave de licença exige hardlock, e esta máquina não tem nenhum dos\nque ela lista ({serials}).\nEnquanto nenhum membro tiver um, ninguém recebe licença e, depois de {minutes} minutos,\nnem travas nem números. Um dongle ou TPM listado funciona na hora. Com TPMs\nnovos, primeiro obtenha uma chave de emergência para hoje, do fornecedor ou com:\n  tranca key emergency --reason TEXTO\nDepois faça as outras máquinas entrarem, envie este pedido ao fornecedor e\ninstale a resposta:\n  tranca hardlock tpm request --all --out request.json',
+    'IMPORTANTE: a chave de licença exige hardlock, e esta máquina não tem nenhum dos\nque ela lista ({serials}).\nEnquanto nenhum membro tiver um, ninguém recebe licença e, depois de {minutes} {minutes:minuto|minutos},\nnem travas nem números. Um dongle ou TPM listado funciona na hora. Com TPMs\nnovos, primeiro obtenha uma chave de emergência para hoje, do fornecedor ou com:\n  tranca key emergency --reason TEXTO\nDepois faça as outras máquinas entrarem, envie este pedido ao fornecedor e\ninstale a resposta:\n  tranca hardlock tpm request --all --out request.json',
   'cause.joinTokenUnknown':
     'O membro em {address} não conhece este token: ele foi cancelado ou substituído por um mais novo. Nada foi alterado. Para obter outro, execute em um membro: tranca member invite NOME',
   'cause.joinTokenUsed':
