@@ -6,7 +6,7 @@ import type { Context } from './context.ts'
 import { otherNamespacesWith } from './numbering/other-namespaces.ts'
 import { warnOfMore } from './pages.ts'
 
-/** A shorter list comes too fast for a count to help. */
+/** A terminal shows the progress of a long list at every multiple of this many rows. */
 const PROGRESS_ROWS = 10_000
 
 /**
@@ -74,8 +74,7 @@ export async function printList<Row>(context: Context, list: NamespaceList<Row>)
         for (const row of part.rows.slice(0, list.limit - found.length)) found.push({ namespace, row })
         total += part.total
       } catch (error) {
-        // A namespace that the caller may not read is skipped. Denied access is an error only if all namespaces deny
-        // it.
+        // Skip a namespace that the caller may not read. It is an error only if all namespaces deny access.
         const isDenied = error instanceof RefusedError && error.code === 'denied'
         if (!isDenied || ++denials === namespaces.length) throw error
       }

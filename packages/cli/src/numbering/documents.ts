@@ -15,8 +15,8 @@ import { warnOfCopies, withoutRepeats } from './repeated-files.ts'
 import { wrapped } from './wrapped.ts'
 
 /**
- * How much older than its time a document list may be. A piped query starts with this process, so its margin is small.
- * A file's time is that of the query's end, so its margin is larger.
+ * The grace time in which a newly confirmed number may be absent from a document list. A piped query starts with this
+ * process, so it needs little. A file is dated at its query's end, so it needs more.
  */
 const PIPE_GRACE_MS = 5_000
 const FILE_GRACE_MS = 60_000
