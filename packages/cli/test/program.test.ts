@@ -190,7 +190,7 @@ await t.test('a wrong command line is refused with code 2 and says why on stderr
     [['audit', '/does/not/exist'], /no such directory/],
     [['completion', 'tcsh'], /bash, zsh or fish/],
     [['dev', '--members', 'many'], /--members/],
-    [['lock', 'release', 'x', '--force', '--reason', 'r', '--token', '1,2'], /2 tokens for 1 names/],
+    [['lock', 'release', 'x', '--force', '--reason', 'r', '--token', '1,2'], /2 tokens for 1 name\./],
     [['status', '--token', 'secret'], /--token/],
   ]
   for (const [args, said] of cases) {
