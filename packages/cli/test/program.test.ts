@@ -190,7 +190,7 @@ await t.test('a wrong command line is refused with code 2 and says why on stderr
     [['audit', '/does/not/exist'], /no such directory/],
     [['completion', 'tcsh'], /bash, zsh or fish/],
     [['dev', '--members', 'many'], /--members/],
-    [['lock', 'release', 'x', '--force', '--reason', 'r', '--token', '1,2'], /2 tokens for 1 names/],
+    [['lock', 'release', 'x', '--force', '--reason', 'r', '--token', '1,2'], /2 tokens for 1 name\./],
     [['status', '--token', 'secret'], /--token/],
   ]
   for (const [args, said] of cases) {
@@ -403,7 +403,7 @@ await t.test('a folder that is no development cluster is never removed, and size
     JSON.stringify({ version: 1, cluster: 'dev', members: [member] }),
   )
   t.equal(await run(['dev', '--dir', join(state, 'kept'), '--members', '3'], io), exitCodes.usage)
-  t.match(io.err(), /contains a cluster of 1 members, so --members 3 does not fit/)
+  t.match(io.err(), /contains a cluster of 1 member, so --members 3 does not fit/)
   writeFileSync(join(state, 'busy.pid'), '1\n')
   t.equal(await run(['dev', '--dir', join(state, 'busy')], io), exitCodes.usage)
   t.match(io.err(), /Process 1 is using/)

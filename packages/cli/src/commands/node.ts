@@ -52,7 +52,7 @@ export function addNode(kit: Kit, program: Command): void {
       context,
       options: { config: string; user?: string; waitForRoom?: boolean; untilStdinEnds?: boolean },
     ) => {
-      // Only this command loads the node's code.
+      // The member's code is imported only here, so that other commands start faster.
       const { loadConfig, openAddressMachine, openNode } = await import('@tranca/node')
       const { waitForRoom } = await import('@tranca/node/internal')
       const stopper = new Stopper(context.io.onSignal)
@@ -67,7 +67,7 @@ export function addNode(kit: Kit, program: Command): void {
       try {
         const config = loadConfig(options.config)
         const { user } = options
-        // The only one that may touch addresses is started while this process may start it.
+        // Start the helper that sets the virtual address now, before this process gives up root's rights.
         const machine = config.virtualAddress && openAddressMachine(config.virtualAddress, user)
         if (user !== undefined) becomeUser(user)
         // Keep the files private also in a data directory whose mode this user may not change.
@@ -76,14 +76,12 @@ export function addNode(kit: Kit, program: Command): void {
         const probeEndpoint = { client: probeClientPort, http: probeHttpPort }
         let gateway: GatewayThread | undefined
         const directoryServers = () => gateway?.directoryServers
-        let onGatewayStarted = () => {}
+        const { promise: gatewayStarted, resolve: onGatewayStarted } = Promise.withResolvers<void>()
         const environment = {
           probeEndpoint,
           evaluator: new EvaluatorThread(config),
           directoryServers,
-          gatewayStarted: new Promise<void>((resolve) => {
-            onGatewayStarted = resolve
-          }),
+          gatewayStarted,
           ...(options.untilStdinEnds && process.send && { dateShiftMs: followDateShift() }),
           ...(machine && { openAddressMachine: () => machine }),
         }
@@ -95,15 +93,17 @@ export function addNode(kit: Kit, program: Command): void {
         })
         tellReady(context.io.env)
         gateway = config.listen.http === undefined ? undefined : new GatewayThread(config)
-        void Promise.allSettled([gateway?.started]).then(onGatewayStarted).then(tuneGarbageCollector)
+        void Promise.allSettled([gateway?.started])
+          .then(() => onGatewayStarted())
+          .then(tuneGarbageCollector)
         if (gateway)
           gateway.onRefused = ({ arrival, reason }) => running.refusedClients.refused(arrival, reason)
         const reload = () => running.reload(() => loadConfig(options.config))
         const heedReload = context.io.onSignal(['SIGHUP'], reload)
-        // The service of Windows, where no signal says it, writes a line.
+        // Windows has no SIGHUP, so its service asks for a reload by writing a line to standard input.
         if (options.untilStdinEnds) process.stdin.on('data', reload)
         const failure = await Promise.race([stopper.asked, running.whenStopped, surroundings.crashed])
-        // Hands leadership over first; a second signal does not wait for that.
+        // Stop handling SIGHUP, and shut down. A leader hands over first, unless a second signal arrives.
         heedReload()
         await Promise.race([Promise.all([running.close(), gateway?.close()]), stopper.insisted])
         if (failure !== undefined) throw failure
@@ -116,10 +116,11 @@ export function addNode(kit: Kit, program: Command): void {
           await waitForRoom(config, patience.signal).finally(heedReload)
           if (stopper.count > 0) return
           context.out.warn('say.roomAgain')
-          // The service manager starts a new process: this one may have given up its right to take the address.
+          // Exit, so that the service manager starts a new process.
+          // This one may have lost the right to set the virtual address.
           throw new Exit(exitCodes.refused)
         }
-        // It was still waiting for its addresses: a stop is what was asked for.
+        // A failure to listen is no error if the member was told to stop while it waited for its addresses.
         if (stopper.count === 0 || failureCode(error) !== 'LISTEN_FAILED') throw error
       } finally {
         stopper.done()
@@ -171,7 +172,7 @@ export function addNode(kit: Kit, program: Command): void {
       const { loadConfig, repairNode } = await import('@tranca/node')
       const { revokedIn } = await import('@tranca/node/internal')
       const config = loadConfig(options.config ?? installedConfigFile(context.io.env))
-      // The bare command fits every machine, also the wrong one. Scripts name their file, and must not be asked.
+      // Ask for confirmation, because the user may be on the wrong machine. Scripts pass `--config`, and are not asked.
       const isConfirmed = options.yes || options.config !== undefined
       const name = config.members.find(({ id }) => id === config.id)?.name ?? String(config.id)
       await confirm(context, context.texts.get('say.askRepair', { name, data: config.data }), isConfirmed)
@@ -215,27 +216,21 @@ type Listen = (signals: readonly NodeJS.Signals[], listener: () => void) => () =
 
 /** Turns SIGTERM and SIGINT into promises: one for the first signal and one for the second. */
 class Stopper {
-  readonly asked: Promise<undefined>
-  readonly insisted: Promise<undefined>
+  readonly #asked = Promise.withResolvers<undefined>()
+  readonly #insisted = Promise.withResolvers<void>()
+  readonly asked = this.#asked.promise
+  readonly insisted = this.#insisted.promise
   readonly done: () => void
   count = 0
-  #resolveAsked: (() => void) | undefined
-  #resolveInsisted: (() => void) | undefined
 
   constructor(onSignal: Listen) {
-    this.asked = new Promise((resolve) => {
-      this.#resolveAsked = () => resolve(undefined)
-    })
-    this.insisted = new Promise((resolve) => {
-      this.#resolveInsisted = () => resolve(undefined)
-    })
     this.done = onSignal(['SIGTERM', 'SIGINT'], () => {
-      if (++this.count > 1) this.#resolveInsisted?.()
+      if (++this.count > 1) this.#insisted.resolve()
       this.stop()
     })
   }
 
   stop(): void {
-    this.#resolveAsked?.()
+    this.#asked.resolve(undefined)
   }
 }

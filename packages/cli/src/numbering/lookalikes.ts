@@ -1,28 +1,17 @@
 import { complaint } from '../errors.ts'
 import type { CounterScope, NumberingLine, NumberingTable } from './table.ts'
 
-// A spreadsheet turns branch 0101 into 101. Such a line would make a new counter, and the real one would stay behind.
+// A spreadsheet turns branch 0101 into 101. Importing that would create a new counter, and leave the real one behind.
+// This file finds such lines.
 
 type Named = CounterScope & { readonly name: string }
 
-/** A text without what spreadsheets and people change: zeros before it, `.0` after it, its case, wide and invisible characters. */
+/**
+ * Normalizes a code for comparison: without leading zeros, a final `.0`, letter case, and wide or invisible characters.
+ */
 export function loose(text: string): string {
   const visible = text.normalize('NFKC').replace(/\p{Cf}/gu, '')
   return visible.replace(/^0+(?=.)|[.,]0+$/g, '').toLowerCase()
-}
-
-export function groupBy<T>(
-  items: readonly T[],
-  keyOf: (item: T) => string,
-): ReadonlyMap<string, readonly T[]> {
-  const groups = new Map<string, T[]>()
-  for (const item of items) {
-    const key = keyOf(item)
-    const group = groups.get(key)
-    if (group === undefined) groups.set(key, [item])
-    else group.push(item)
-  }
-  return groups
 }
 
 const exactKey = ({ name, company, branch }: Named) => `${name}\0${company}\0${branch}`
@@ -42,20 +31,20 @@ export function checkLookalikes({ lines, present }: NumberingTable, counters: re
   const existing = new Set(counters.map(exactKey))
   const listed = new Set(lines.map(exactKey))
   const known = distinct(counters)
-  const inCluster = groupBy(known, looseKey)
-  const inTable = groupBy(distinct(lines), looseKey)
+  const inCluster = Map.groupBy(known, looseKey)
+  const inTable = Map.groupBy(distinct(lines), looseKey)
   const companyKey = ({ name, company }: Named) => exactKey({ name, company, branch: '' })
   const companies = new Set(known.map(companyKey))
-  const likeCompany = groupBy(known, (one) => looseKey({ ...one, branch: '' }))
+  const likeCompany = Map.groupBy(known, (one) => looseKey({ ...one, branch: '' }))
   const missing = (['company', 'branch'] as const).filter((column) => !present.has(column))
   const partialKey = (one: Named) =>
     looseKey({ ...one, ...Object.fromEntries(missing.map((part) => [part, ''])) })
-  const likePartial = groupBy(missing.length === 0 ? [] : known, partialKey)
+  const likePartial = Map.groupBy(missing.length === 0 ? [] : known, partialKey)
   for (const line of lines) {
     const key = exactKey(line)
     const others = (inCluster.get(looseKey(line)) ?? []).filter((one) => exactKey(one) !== key)
     if (existing.has(key)) {
-      // Both counters exist. The line is clear if it has the zeros, or if the other counter has a line too.
+      // Both spellings exist as counters. Refuse the shorter one, unless the file also has a line for the longer one.
       const meant = others.find((one) => exactKey(one).length > key.length && !listed.has(exactKey(one)))
       if (meant !== undefined) throw lookalike(line, meant)
       continue
@@ -79,7 +68,7 @@ function lookalike(line: NumberingLine, meant: Named): Error {
   return complaint('lookalike', { line: line.line, counter: shown(line), meant: shown(meant) })
 }
 
-/** The first line whose company or branch may have lost zeros, where no counter of its sequence proves that. */
+/** Returns the first line whose company or branch may have lost its leading zeros, for a warning. */
 export function findCutZeros(
   lines: readonly NumberingLine[],
   counters: readonly Named[],

@@ -1,4 +1,4 @@
-/** Why gaps cannot be declared to the tax authority, by the rule of a `DeclarationError`. */
+/** The texts that say why gaps cannot be declared to the tax authority, one for each `rule` of a `DeclarationError`. */
 export const declarationsEn = {
   'declaration.state': "--uf: '{value}', expected a state, such as SP, or its IBGE code, such as 35",
   'declaration.cnpj': "--cnpj: '{value}', expected 14 characters with right check digits",
@@ -10,7 +10,7 @@ export const declarationsEn = {
   'declaration.number': 'gap {gap}: an invoice has a number from 1 to {max}',
   'declaration.character': "gap {gap}: the reason has the character '{value}', which an invoice cannot have",
   'declaration.reason':
-    "gap {gap}: the reason '{value}' has {length} characters, expected {min} to {max}; give one with --reason",
+    "gap {gap}: the reason '{value}' has {length} {length:character|characters}, expected {min} to {max}; give one with --reason",
 } as const
 
 export const declarationsPtBr: Readonly<Record<keyof typeof declarationsEn, string>> = {
@@ -24,5 +24,5 @@ export const declarationsPtBr: Readonly<Record<keyof typeof declarationsEn, stri
   'declaration.number': 'lacuna {gap}: uma nota tem um número de 1 a {max}',
   'declaration.character': "lacuna {gap}: o motivo tem o caractere '{value}', que uma nota não aceita",
   'declaration.reason':
-    "lacuna {gap}: o motivo '{value}' tem {length} caracteres, esperava-se de {min} a {max}; informe um com --reason",
+    "lacuna {gap}: o motivo '{value}' tem {length} {length:caractere|caracteres}, esperava-se de {min} a {max}; informe um com --reason",
 }
