@@ -1,11 +1,14 @@
 import { performance } from 'node:perf_hooks'
-import { until } from '@tranca/tool/until'
+import { setImmediate } from 'node:timers/promises'
 import t from 'tap'
 import { hashPassword, isPassword } from '../src/server/index.ts'
 import { PasswordQueue } from '../src/server/password-queue.ts'
 
-/** Made by @node-rs/argon2 2.2.1, which the releases up to 0.3.0 used. */
 const stored = {
+  // Release 0.6.0 made this hash with hash-wasm.
+  'senha da versão 0.6':
+    '$argon2id$v=19$m=19456,t=2,p=1$4WTPrQEUjMkNmaOeDNarYA$iaOYcAZnBm9ETmFDT3xZZMCgp/DDXhA2sfHxfFMh4ak',
+  // The releases up to 0.3.0 used @node-rs/argon2, which made these hashes.
   'correct and long':
     '$argon2id$v=19$m=19456,t=2,p=1$6CbDz2hb4diZpu9e+INYPQ$wJMUzD+Re23Zrdig8wo/o9HQQHKvOqw6DLUVl1SsQYo',
   'ação é 🔒 ﬁm':
@@ -31,18 +34,21 @@ await t.test('a new hash has the same form, and is computed outside the event lo
   t.match(hash, /^\$argon2id\$v=19\$m=19456,t=2,p=1\$[\w+/]{22}\$[\w+/]{43}$/)
 })
 
-await t.test('each task gets its own answer, also after a damaged hash; a full queue refuses', async (t) => {
-  const queue = new PasswordQueue({ waitingMax: 3, idleMs: 10_000 })
-  const tasks = [{ ...cheap, hash: 'damaged' }, cheap, { ...cheap, password: 'wrong' }, cheap]
-  const answers = tasks.map((task) => queue.run(task).catch((error) => error.code ?? error.message))
-  t.strictSame(await Promise.all(answers), ['Argon2: Invalid hash', true, false, 'busy'])
-  t.equal(await queue.run(cheap), true)
+await t.test('a damaged hash is an error, and the next sign-in works', async (t) => {
+  await t.rejects(isPassword('damaged', cheap.password), /stored hash of a password is damaged/)
+  await t.rejects(isPassword(cheap.hash.replace('t=3', 't=0'), cheap.password), /passes/)
+  t.equal(await isPassword(cheap.hash, cheap.password), true)
 })
 
-await t.test('an idle thread ends, and the next task starts another', async (t) => {
-  const queue = new PasswordQueue({ waitingMax: 1, idleMs: 1 })
-  await queue.run(cheap)
-  t.equal(queue.hasThread, true)
-  await until('the thread has ended', () => !queue.hasThread)
-  t.equal(await queue.run(cheap), true)
+await t.test('tasks run one at a time, and a full queue refuses', async (t) => {
+  const queue = new PasswordQueue(3)
+  let running = 0
+  const task = async () => {
+    running++
+    await setImmediate()
+    return running--
+  }
+  const answers = Array.from({ length: 4 }, () => queue.run(task).catch((error) => error.code))
+  t.strictSame(await Promise.all(answers), [1, 1, 1, 'busy'])
+  t.equal(await queue.run(task), 1)
 })
