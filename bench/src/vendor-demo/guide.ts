@@ -1,8 +1,9 @@
 import { once } from 'node:events'
 import { createServer, type Server } from 'node:http'
 import type { AddressInfo } from 'node:net'
+import { acceptedLanguage } from '@tranca/http'
 import type { Letter } from './letters.ts'
-import { type Language, languageOf, texts } from './texts.ts'
+import { type Language, texts } from './texts.ts'
 import { password } from './visitor.ts'
 
 /** What the page shows; it is read again for each visit. */
@@ -22,7 +23,7 @@ export class Guide {
   constructor(scene: () => Scene) {
     this.#server = createServer((request, response) => {
       const chosen = new URL(request.url ?? '/', 'http://guide').searchParams.get('lang')
-      const language = languageOf(chosen ?? request.headers['accept-language'])
+      const language = acceptedLanguage(chosen ?? request.headers['accept-language'])
       response.writeHead(200, {
         'content-type': 'text/html; charset=utf-8',
         'content-security-policy': "default-src 'none'; style-src 'unsafe-inline'",

@@ -155,9 +155,7 @@ export class SignIns {
   }
 
   #cookieOf(exchange: Exchange): string {
-    const cookies = exchange.header('cookie')?.split(/; */) ?? []
-    const found = cookies.find((one) => one.startsWith(`${this.#cookie}=`))
-    return found?.slice(this.#cookie.length + 1) ?? ''
+    return exchange.cookie(this.#cookie) ?? ''
   }
 
   #setCookie({ response }: Exchange, token: string, seconds: number): void {

@@ -2,10 +2,10 @@ import { isUtf8 } from 'node:buffer'
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import { expect, expecting } from '@tranca/messages'
 import { TrancaError } from '@tranca/protocol'
+import { parseCookie } from 'cookie'
+import { acceptedLanguage, type Language } from './language.ts'
 import { limits } from './limits.ts'
 import { badField, HttpError, problemOf } from './problem.ts'
-
-export type Language = 'pt-BR' | 'en'
 
 /** The sentence for people about an error. */
 export type Explain = (error: unknown, language: Language) => string
@@ -81,8 +81,7 @@ export class Exchange {
   }
 
   get language(): Language {
-    const wanted = /(?:^|[,\s])(pt|en)\b/i.exec(this.request.headers['accept-language'] ?? '')?.[1]
-    return wanted?.toLowerCase() === 'pt' ? 'pt-BR' : 'en'
+    return acceptedLanguage(this.header('accept-language'))
   }
 
   /**
@@ -98,6 +97,10 @@ export class Exchange {
   header(name: string): string | undefined {
     const value = this.request.headers[name]
     return Array.isArray(value) ? value[0] : value
+  }
+
+  cookie(name: string): string | undefined {
+    return parseCookie(this.header('cookie') ?? '')[name]
   }
 
   /** A header with a name of people: in UTF-8, or percent-encoded, because many libraries send only ASCII. */

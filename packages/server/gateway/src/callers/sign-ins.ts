@@ -304,9 +304,7 @@ export class SignIns {
   }
 
   #idOf(exchange: Exchange): string {
-    const cookies = exchange.header('cookie')?.split(/; */) ?? []
-    const found = cookies.find((one) => one.startsWith(`${this.#cookie}=`))
-    return found?.slice(this.#cookie.length + 1) ?? ''
+    return exchange.cookie(this.#cookie) ?? ''
   }
 
   #setCookie({ response }: Exchange, id: string, seconds: number): void {
