@@ -1,22 +1,16 @@
-import { createHmac, randomBytes, timingSafeEqual } from 'node:crypto'
+// Codes of authenticator apps (RFC 6238). The library's defaults are SHA-1, six digits and 30 seconds, which every app
+// supports. Enrolled devices depend on these values.
+import { HOTP, Secret, TOTP } from 'otpauth'
 
-/** Codes of authenticator programs (RFC 6238): SHA-1, six digits, 30 seconds, which all of them know. */
+/** Returns a new secret of 20 bytes, in base 32. */
+export const newSecret = (): string => new Secret({ size: 20 }).base32
 
-const STEP_MS = 30_000
-const DIGITS = 6
-const SECRET_BYTES = 20
-const alphabet = 'ABCDEFGHIJKLMNOPQRSTUVWXYZ234567'
-
-/** A new secret, in base32. */
-export function newSecret(): string {
-  const bits = [...randomBytes(SECRET_BYTES)].map((byte) => byte.toString(2).padStart(8, '0')).join('')
-  return (bits.match(/.{5}/g) ?? []).map((five) => alphabet[Number.parseInt(five, 2)]).join('')
-}
+export const stepAt = (nowMs: number): number => TOTP.counter({ timestamp: nowMs })
 
 /**
- * The time step of a code, if it is right and newer than the last one used.
+ * Returns the time step of a right code. The steps before and after the current one count too, because clocks differ.
  *
- * @param lastStep no code works twice
+ * @param lastStep the step of the last accepted code. Only later steps count, so that no code works twice.
  */
 export function stepOfCode(
   secret: string,
@@ -24,35 +18,16 @@ export function stepOfCode(
   nowMs: number,
   lastStep: number,
 ): number | undefined {
-  const given = Buffer.from(code.replace(/\s/g, ''))
-  const now = Math.floor(nowMs / STEP_MS)
-  // Clocks differ, and typing takes time.
-  return [now - 1, now, now + 1].find((step) => {
-    const right = Buffer.from(codeAt(secret, step))
-    return step > lastStep && given.length === right.length && timingSafeEqual(given, right)
-  })
+  const totp = new TOTP({ secret })
+  const token = code.replace(/\s/g, '')
+  const delta = totp.validate({ token, timestamp: nowMs, window: 1, afterCounter: lastStep })
+  return delta === null ? undefined : stepAt(nowMs) + delta
 }
 
-/** The code of a time step; programs of tests use it as an authenticator does. */
-export function codeAt(secret: string, step: number): string {
-  const counter = Buffer.alloc(8)
-  counter.writeBigUInt64BE(BigInt(step))
-  const mac = createHmac('sha1', decode(secret)).update(counter).digest()
-  const offset = mac[mac.length - 1]! & 0xf
-  const number = (mac.readUInt32BE(offset) & 0x7fff_ffff) % 10 ** DIGITS
-  return String(number).padStart(DIGITS, '0')
-}
+/** Returns the code that an authenticator app shows in this time step. Tests and the demo sign in with it. */
+export const codeAt = (secret: string, step: number): string =>
+  new HOTP({ secret }).generate({ counter: step })
 
-export const stepAt = (nowMs: number): number => Math.floor(nowMs / STEP_MS)
-
-/** What an authenticator program reads from the QR code. */
-export function uriOf(secret: string, email: string, vendor: string): string {
-  const label = encodeURIComponent(`${vendor}:${email}`)
-  // Authenticators show a plus as a plus, so a space must be %20.
-  return `otpauth://totp/${label}?secret=${secret}&issuer=${encodeURIComponent(vendor)}`
-}
-
-function decode(secret: string): Buffer {
-  const bits = [...secret].map((letter) => alphabet.indexOf(letter).toString(2).padStart(5, '0')).join('')
-  return Buffer.from((bits.match(/.{8}/g) ?? []).map((eight) => Number.parseInt(eight, 2)))
-}
+/** Returns the address that an authenticator app reads from the QR code. */
+export const uriOf = (secret: string, email: string, vendor: string): string =>
+  new TOTP({ secret, label: email, issuer: vendor }).toString()

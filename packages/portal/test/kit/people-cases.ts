@@ -81,7 +81,8 @@ export async function peopleCases(t: Test, hands: Hands): Promise<void> {
     await t.rejects(north.ask('me', {}), { code: 'unauthenticated' }, 'the lost telephone is signed out')
     t.equal((await north.do('signIn', { email: admin, password })).secondFactor, 'needed')
     const { uri, secret } = await north.do('beginSecondFactor', {})
-    t.equal(uri, `otpauth://totp/Example%20ERP%3Aadmin%40north.example?secret=${secret}&issuer=Example%20ERP`)
+    const query = `issuer=Example%20ERP&secret=${secret}&algorithm=SHA1&digits=6&period=30`
+    t.equal(uri, `otpauth://totp/Example%20ERP:admin%40north.example?${query}`)
     const removal = { customer: 'north', email: admin, proof }
     await clerk.do('removeCustomerPerson', { ...removal, email: 'guest@north.example' })
     await t.rejects(clerk.do('removeCustomerPerson', removal), { code: 'lastAdministrator' })
