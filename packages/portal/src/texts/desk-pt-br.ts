@@ -1,4 +1,5 @@
 import type { CaseKind } from '../api/index.ts'
+import { expectedPtBr } from './expected-pt-br.ts'
 import { recordsPtBr } from './records-pt-br.ts'
 
 const plural = (count: number, one: string, many: string) => (count === 1 ? one : many)
@@ -229,7 +230,7 @@ export const deskPtBr = {
       quantity:
         'Um produto contado precisa de pelo menos 1 unidade, e um que só habilita não tem quantidade.',
     } as Names,
-    otherExpected: (expected: string) => `Esperado: ${expected}.`,
+    otherExpected: (expected: string) => `Esperado: ${expectedPtBr(expected)}.`,
     same: (count: number) =>
       `${count} ${plural(count, 'contrato igual', 'contratos iguais')}: nada a importar`,
     differences: 'Diferenças',
