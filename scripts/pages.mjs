@@ -7,8 +7,8 @@ import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { build } from 'esbuild'
 import { nodeInBrowser } from './node-in-browser.mjs'
+import { forOlderBrowsers, refuseUnsupported } from './older-browsers.mjs'
 import { inPackage } from './package-folders.mjs'
-import { isMain } from './prepare.mjs'
 
 const home = fileURLToPath(new URL('..', import.meta.url))
 
@@ -16,7 +16,6 @@ const common = {
   bundle: true,
   minify: true,
   sourcemap: true,
-  target: ['es2022', 'chrome111', 'firefox113', 'safari16.4'],
   logLevel: 'warning',
 }
 
@@ -45,6 +44,7 @@ async function buildPagesOf(name, others) {
   mkdirSync(out, { recursive: true })
   await build({
     ...common,
+    ...(await forOlderBrowsers()),
     entryPoints: {
       ...Object.fromEntries(scripts.map(([script, file]) => [script, join(root, 'dist', 'src', file)])),
       look: join(from, 'look.css'),
@@ -52,6 +52,7 @@ async function buildPagesOf(name, others) {
     outdir: out,
     format: 'esm',
   })
+  refuseUnsupported(scripts.map(([script]) => join(out, `${script}.js`)))
   cpSync(join(from, 'icon.svg'), join(out, 'icon.svg'))
   writePage(out, name, 'main')
 }
@@ -71,6 +72,7 @@ export async function buildPlayground() {
   mkdirSync(out, { recursive: true })
   await build({
     ...common,
+    ...(await forOlderBrowsers()),
     entryPoints: { main: join(root, 'dist', 'src', 'pages', 'main.js'), look: join(from, 'look.css') },
     outdir: out,
     format: 'iife',
@@ -83,4 +85,4 @@ export async function buildPlayground() {
   cpSync(inPackage(home, 'monitor/src/static/icon.svg'), join(out, 'icon.svg'))
 }
 
-if (isMain(import.meta)) await buildPages()
+if (import.meta.main) await buildPages()

@@ -25,13 +25,13 @@ const artifacts = [
     owner: 'monitor',
     file: 'ticket/index.html',
     make: buildMonitor,
-    usedBy: /monitor\/dist\/src\/server\/|tranca\.js\b|tranca\/bin/,
+    usedBy: /monitor\/dist\/(src\/server\/|test\/bundle\.)|tranca\.js\b|tranca\/bin/,
   },
   {
     owner: 'portal',
     file: 'src/server/answer-schemas.json',
     make: buildPortal,
-    usedBy: /portal\/dist\/src\/server\/|tranca-portal\.js/,
+    usedBy: /portal\/dist\/(src\/server\/|test\/bundle\.)|tranca-portal\.js/,
   },
   {
     owner: 'playground',

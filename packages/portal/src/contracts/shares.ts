@@ -80,7 +80,10 @@ export async function sharersOf(db: Db, contract: string): Promise<readonly Stor
     .where('installation', 'in', ids)
     .orderBy('serial')
     .execute()
-  const [sharesById, keysById] = [groupedBy(shares, 'installation'), groupedBy(keys, 'installation')]
+  const [sharesById, keysById] = [
+    Map.groupBy(shares, (row) => row.installation),
+    Map.groupBy(keys, (row) => row.installation),
+  ]
   return rows.map((row) => ({
     ...sharerOf(row, sharesById.get(row.id)),
     row,
@@ -129,7 +132,8 @@ export async function sharesByInstallation(
     .select(['id', 'products', 'modality'])
     .where('id', 'in', live.select('contract'))
     .execute()
-  const [byContract, byInstallation] = [groupedBy(rows, 'contract'), groupedBy(shares, 'installation')]
+  const byContract = Map.groupBy(rows, (row) => row.contract)
+  const byInstallation = Map.groupBy(shares, (share) => share.installation)
   const units = new Map(rows.map(({ id }) => [id, new Map<number, number>()]))
   for (const contract of contracts) {
     const installations = (byContract.get(contract.id) ?? []).map((row) =>
@@ -175,17 +179,4 @@ function sharerOf(
   const role = state === 'released' ? 'gone' : type === 'homologation' ? 'homologation' : 'counted'
   const distributed = shares.map(({ product, ...units }) => ({ ...units, id: product }))
   return { id, role, distributed, installed: 0, keys: [] }
-}
-
-function groupedBy<Row, Field extends keyof Row>(
-  rows: readonly Row[],
-  field: Field,
-): ReadonlyMap<Row[Field], Row[]> {
-  const groups = new Map<Row[Field], Row[]>()
-  for (const row of rows) {
-    const group = groups.get(row[field]) ?? []
-    group.push(row)
-    groups.set(row[field], group)
-  }
-  return groups
 }

@@ -66,14 +66,12 @@ export async function deskContracts(service: Service, customer?: string): Promis
     .where('installations.type', '!=', 'homologation')
     .groupBy(['contract', 'product'])
     .execute()
-  const byContract = new Map<string, { product: number; units: number }[]>()
-  for (const { contract, product, units } of shares) {
-    const list = byContract.get(contract) ?? []
-    byContract.set(contract, list)
-    list.push({ product, units: Number(units) })
-  }
+  const byContract = Map.groupBy(shares, (share) => share.contract)
   return rows.map((row) => {
-    const own = byContract.get(row.id) ?? []
+    const own = (byContract.get(row.id) ?? []).map(({ product, units }) => ({
+      product,
+      units: Number(units),
+    }))
     const quantities = new Map(row.products.map(({ id, quantity = 0 }) => [id, quantity]))
     return {
       ...choiceOf(row, row.company),

@@ -215,12 +215,7 @@ export async function customerRows(service: Service, id?: string): Promise<reado
         ).map(({ customer }) => customer),
   )
   const by = <Each extends { readonly customer: string }>(rows: readonly Each[]) => {
-    const groups = new Map<string, Each[]>()
-    for (const row of rows) {
-      const group = groups.get(row.customer)
-      if (group === undefined) groups.set(row.customer, [row])
-      else group.push(row)
-    }
+    const groups = Map.groupBy(rows, (row) => row.customer)
     return (customer: string): readonly Each[] => groups.get(customer) ?? []
   }
   const [companiesOf, contractsOf, installationsOf] = [by(companies), by(contracts), by(installations)]

@@ -46,8 +46,10 @@ export function demandsOf(
   const uses = new Map<number, { readonly counted: ProductUse; readonly homologation: ProductUse }>()
   const products = new Map(catalog.products.map((product) => [product.id, product]))
   for (const row of rows.flatMap(withHomologationApart)) {
-    const use = uses.get(row.product) ?? { counted: new ProductUse(), homologation: new ProductUse() }
-    uses.set(row.product, use)
+    const use = uses.getOrInsertComputed(row.product, () => ({
+      counted: new ProductUse(),
+      homologation: new ProductUse(),
+    }))
     use[row.type === 'homologation' ? 'homologation' : 'counted'].add(row)
   }
   const demands = [...uses].map(([product, { counted, homologation }]) => {

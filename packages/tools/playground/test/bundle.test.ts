@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs'
 import { runInNewContext } from 'node:vm'
+import { checkPolyfills } from '@tranca/web/testing/older-browser'
 import t from 'tap'
 
 t.test('all modules of the page load without Node.js, and then the page begins to draw', async (t) => {
@@ -27,4 +28,8 @@ t.test('all modules of the page load without Node.js, and then the page begins t
     },
   }
   t.throws(() => runInNewContext(script, browser), drawing)
+})
+
+t.test('the page brings the built-ins that Safari 16.4 lacks', async (t) => {
+  checkPolyfills(t, new URL('../pages/main.js', import.meta.url))
 })

@@ -1,3 +1,4 @@
+import { setTimeout as pause } from 'node:timers/promises'
 import type { ExtraRoute, GatewayOptions } from '@tranca/gateway'
 import { incidentsOf, timelineOf } from '@tranca/health/internal'
 import { expect, historyText } from '@tranca/messages'
@@ -158,7 +159,7 @@ function monitorRoutes(caches: Caches<ReturnType<typeof cacheOf>>): readonly Ext
           })
           if (!signal.aborted)
             response.write(`event: now\ndata: ${JSON.stringify({ ...now, pages } satisfies PageUpdate)}\n\n`)
-          await pause(beatMs, signal)
+          await pause(beatMs, undefined, { signal }).catch(() => undefined)
         }
         response.end()
       },
@@ -422,16 +423,4 @@ function lists(
       },
     }),
   ]
-}
-
-function pause(ms: number, signal: AbortSignal): Promise<void> {
-  return new Promise((resolve) => {
-    const end = () => {
-      clearTimeout(timer)
-      signal.removeEventListener('abort', end)
-      resolve()
-    }
-    const timer = setTimeout(end, ms)
-    signal.addEventListener('abort', end)
-  })
 }

@@ -97,7 +97,7 @@ export async function shortagesOf(
   const explained = await explainAll(ask, attempts)
   const unchecked = attempts.length - explained.length
   const outside = explained.filter(({ now }) => now.would !== 'grant')
-  const groups = [...groupBy(outside, (one) => `${wantedKey(one.denial)} ${causeOf(one)}`)]
+  const groups = [...Map.groupBy(outside, (one) => `${wantedKey(one.denial)} ${causeOf(one)}`)]
   const parts = groups
     .toSorted(([, a], [, b]) => b.length - a.length)
     .map(([id, group]): Part => {
@@ -174,7 +174,7 @@ function rowOf(same: readonly Part[], natures: Natures): Shortage {
 
 /** The vendor sells units of a product, so those for production and for development add up. */
 function wantedBy(missing: Contract['missing'], parts: readonly Part[]): readonly WantedUnits[] {
-  return [...groupBy(missing, ({ product }) => String(product)).values()].flatMap((pools) => {
+  return [...Map.groupBy(missing, ({ product }) => String(product)).values()].flatMap((pools) => {
     const { product, name, installation } = pools[0]!
     const same = parts.filter(
       (part) =>
@@ -198,7 +198,7 @@ type Natures = ReturnType<typeof naturesOf>
 
 /** The last attempt of each person for each thing. */
 function lastAttempts(denials: readonly Denial[]): readonly Denial[] {
-  return [...groupBy(denials, (denial) => `${wantedKey(denial)} ${whoOf(denial)}`).values()].map(
+  return [...Map.groupBy(denials, (denial) => `${wantedKey(denial)} ${whoOf(denial)}`).values()].map(
     ([last]) => last!,
   )
 }
@@ -226,15 +226,4 @@ function shortProducts(one: Case, natures: Natures): Explained['tried'] {
     ({ product, outcome }) =>
       isCounted(natures.get(product)) && (isShortage(outcome) || outcome === 'free' || outcome === 'reused'),
   )
-}
-
-function groupBy<T>(all: readonly T[], keyOf: (one: T) => string): ReadonlyMap<string, readonly T[]> {
-  const groups = new Map<string, T[]>()
-  for (const one of all) {
-    const key = keyOf(one)
-    const group = groups.get(key)
-    if (group === undefined) groups.set(key, [one])
-    else group.push(one)
-  }
-  return groups
 }

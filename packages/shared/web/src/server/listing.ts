@@ -193,7 +193,7 @@ const seenMax = 16
 
 /** @param listing the same for the same rows */
 function look<Row>(rows: readonly Row[], listing: Listing<Row>, asked: Asked): Found<Row> {
-  const answers = seen.get(rows) ?? new Map<string, Found<unknown>>()
+  const answers = seen.getOrInsertComputed(rows, () => new Map())
   const question = JSON.stringify([asked.sort, asked.find, ...asked.filters])
   const known = answers.get(question) as Found<Row> | undefined
   if (known !== undefined) return known
@@ -203,7 +203,7 @@ function look<Row>(rows: readonly Row[], listing: Listing<Row>, asked: Asked): F
     counts: Object.fromEntries(counted.map((name) => [name, countsOf(rows, listing, asked, name)])),
   }
   if (answers.size >= seenMax) answers.clear()
-  seen.set(rows, answers.set(question, answer))
+  answers.set(question, answer)
   return answer
 }
 

@@ -47,13 +47,7 @@ export type Reports = Pick<
 
 /** @param hours the use of whole days (UTC), by hour */
 export function usageDaysOf(hours: readonly Usage[], reports: Reports): readonly UsageDay[] {
-  const days = new Map<string, Usage[]>()
-  for (const hour of hours) {
-    const day = hour.key.slice(0, 10)
-    const known = days.get(day)
-    if (known === undefined) days.set(day, [hour])
-    else known.push(hour)
-  }
+  const days = Map.groupBy(hours, (hour) => hour.key.slice(0, 10))
   return [...days].map(([day, rows]) => {
     const sum = (of: (row: Usage) => number) => rows.reduce((total, row) => total + of(row), 0)
     return {
