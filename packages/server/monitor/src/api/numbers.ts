@@ -3,26 +3,31 @@ import type { SettlementPlan } from '@tranca/settlement'
 import type { Counter, Doubt, Gap, ShownCounter } from '../server/names.ts'
 import type { LastNumber } from './settlement.ts'
 
-/** issued = documented + declared + skipped + open. Only what the authority has accepted is declared. */
+/**
+ * The sums of a counter: issued = documented + declared + skipped + open. A number counts as declared only after the
+ * tax authority has accepted it.
+ */
 export type Balance = Readonly<Record<'issued' | 'documented' | 'declared' | 'skipped' | 'open', number>>
 
 export interface CounterRow extends ShownCounter {
   readonly isHeld: boolean
-  /** Of a held counter: the largest number that a database has or a client has reported. */
+  /** For a held counter, the largest number that a database has stored or a client has reported. */
   readonly stored?: string | undefined
-  /** Absent: a fast sequence does not follow its numbers, and a held counter does not know them all. */
+  /**
+   * The sums of the counter's numbers. A fast sequence does not track them, and a held counter does not know them all.
+   */
   readonly balance: Balance | undefined
 }
 
-/** One row of the list of what is open. */
+/** One row of the list of numbering tasks that somebody must still do. */
 export type OpenRow = {
   readonly id: string
   readonly namespace: string
   readonly name: string
   readonly scope: Counter['scope']
-  /** YYYY-MM; empty: it has no date. */
+  /** The row's month as YYYY-MM, or empty if the row has no date. */
   readonly month: string
-  /** The last day for the tax authority. */
+  /** The deadline for declaring the row's numbers to the tax authority. */
   readonly dueMs?: number
 } & (
   | {
@@ -41,7 +46,7 @@ export type OpenRow = {
 /** What a settlement would find in one namespace. */
 export interface NamespaceSummary {
   readonly namespace: string
-  /** Changes that need no list. */
+  /** The count of corrections that can be made without a list of the ERP's documents. */
   readonly steps: number
   readonly lastNumbers: readonly LastNumber[]
   readonly open: number
@@ -52,13 +57,13 @@ export interface NamespaceSummary {
 export type FoundNumber = ResultOf<'sequence.lookup'> &
   Pick<Counter, 'namespace' | 'prefix'> & {
     readonly isHeld: boolean
-    /** Of the declaration of the number's gap. */
+    /** The tax authority's receipt for the declaration of the gap that contains this number. */
     readonly protocol?: string | undefined
   }
 
 export interface LookedUp {
   readonly found: readonly FoundNumber[]
-  /** Counters that have this number too, and were not asked. */
+  /** The count of further counters that may have issued this number, and were not asked. */
   readonly more: number
 }
 

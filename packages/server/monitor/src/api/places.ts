@@ -1,8 +1,8 @@
-/** A room with its members, or a member that has no place. */
+/** The members in one place, such as a room. A member without a place is a group alone. */
 export interface MemberGroup {
   readonly kind: 'place' | 'member'
   readonly name: string
   readonly members: readonly string[]
-  /** What the cluster does if this one fails: it continues, or why it stops. Absent: nobody leads now. */
+  /** Says whether the cluster continues if this group fails, or why it stops. Absent while no member leads. */
   readonly ifLost?: 'continues' | 'noMajority' | 'lineCut' | 'noHardlock'
 }

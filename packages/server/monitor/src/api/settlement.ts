@@ -4,7 +4,7 @@ import type { ColumnChoices, EmptyCells, WordState } from '@tranca/tool/internal
 export const uploadLimits = {
   /** Bytes of all files of one list. */
   sizeMax: 8_192 * 2 ** 20,
-  /** Of those, the member keeps so many at a time. Files that are sent beforehand must fit. */
+  /** The bytes of uploaded files that the member keeps in memory. Files that are sent in advance must fit into it. */
   keptSizeMax: 64 * 2 ** 20,
   filesMax: 10_000,
   /** Bytes in one request. As base64 they fit into an ordinary body. */
@@ -28,15 +28,21 @@ export const listOptions = [
 ] as const
 export type ListOptions = Partial<Record<(typeof listOptions)[number], string>>
 
-/** Begins a settlement. */
+/** The request that begins a settlement. */
 export interface SettlementStart {
   readonly namespace: string
   readonly options: ListOptions
-  /** None: the plan uses only what the cluster, the tables and the clients know. */
+  /**
+   * The files that list the ERP's documents. Without any, the plan uses only what the cluster, the tables and the
+   * clients know.
+   */
   readonly files: readonly { readonly name: string; readonly size: number }[]
-  /** Of the oldest file. */
+  /** The age of the oldest file. */
   readonly ageMs: number
-  /** `plan` asks for bytes and choices as it reads: see {@link Wanted}. Otherwise `upload` sends the files beforehand. */
+  /**
+   * True if `plan` asks for bytes and choices while it reads: see {@link Wanted}. Otherwise `upload` sends the files in
+   * advance.
+   */
   readonly isInteractive: boolean
   /**
    * True if the server may also ask the user to review the columns of each uploaded table. The question comes in a
@@ -59,7 +65,7 @@ export interface SettlementStart {
   readonly statuses?: Readonly<Record<string, WordState>>
 }
 
-/** A person picks one option, or at most one for each of the `groups`. */
+/** A question about the uploaded files. The person picks one option, or at most one for each of the `groups`. */
 export interface Choice {
   readonly question: string
   readonly groups?: readonly string[]
@@ -122,17 +128,17 @@ export interface QuestionView
 
 /** A held counter that waits for its last number. */
 export interface LastNumber extends Pick<SettlementPlan['held'][number], 'name' | 'scope'> {
-  /** The key of its answer. */
+  /** The key under which the page sends the person's answer for this counter. */
   readonly id: string
   readonly known: string
-  /** Otherwise `known` is not proposed. */
+  /** True if evidence supports the number in `known`. Only then does the page propose it as the last number. */
   readonly hasEvidence: boolean
-  /** Whose invoices were read for it, and how far they reach. */
+  /** A sentence that says whose invoices were read for this counter, and how far they reach. */
   readonly invoices?: string
 }
 
 export interface PlanView extends Record<'refusals' | 'steps' | 'open' | 'notes', Lines> {
-  /** Only the plan that the person has seen is applied. */
+  /** The version of the plan. `apply` names it, so that only the plan that the person has seen is applied. */
   readonly version: number
   readonly rows: number | undefined
   /** Notes for the user on which columns or invoices were read from the uploaded files, and which were left out. */
@@ -148,6 +154,6 @@ export interface Applied {
   readonly done: number
   readonly skipped: number
   readonly hasNewGaps: boolean
-  /** The comparison after the changes. */
+  /** The comparison of documents and numbers, repeated after the plan was applied. */
   readonly after: PlanView
 }

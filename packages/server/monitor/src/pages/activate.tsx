@@ -9,7 +9,7 @@ import { changesOf } from './key-changes.ts'
 
 type ActivationResult = ResultOf<'activation.activate'>
 
-/** Far more than an activation text with eight keys has. */
+/** The limit on the length of a pasted activation text. A text with eight keys is far shorter. */
 const TEXT_MAX = 4_000
 
 /**
@@ -73,7 +73,7 @@ export function ActivateDialog({ replaces, onClose }: { replaces: string; onClos
 function hasUnits({ file }: ActivationResult): boolean {
   if (file === undefined) return true
   const { products, delegation } = (JSON.parse(file) as { body: LicenseKey }).body
-  // A site gets its units from its center.
+  // The key of a site needs no units, because the site gets them from its center.
   if (delegation !== undefined) return true
   return products.some(
     ({ nature, distribution }) =>

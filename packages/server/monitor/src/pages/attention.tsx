@@ -138,7 +138,7 @@ function Advice({ finding }: { finding: Attention }) {
   )
 }
 
-/** Findings about numbers that need no administrator. */
+/** The codes of findings about numbers that a key user can resolve without an administrator. */
 const ofKeyUsers: ReadonlySet<Attention['code']> = new Set([
   'inDoubt',
   'numberSetAside',
@@ -148,7 +148,7 @@ const ofKeyUsers: ReadonlySet<Attention['code']> = new Set([
   'numbersStranded',
 ])
 
-/** Where somebody can see more, or act. */
+/** Returns the page on which somebody can see more about a finding, or act on it. */
 function pageOf({
   code,
   isPast,

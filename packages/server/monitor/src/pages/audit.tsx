@@ -11,13 +11,13 @@ import { Who } from './who.tsx'
 const MINUTE_MS = 60_000
 const DAY_MS = 86_400_000
 
-/** What happened to the cluster, whom it hit, and who did it. */
+/** The page that shows what happened to the cluster, who was affected, and who did it. */
 export function AuditPage({ query }: PageProps) {
   const { texts, format, server } = useMonitor()
   const { nowMs } = useLive()
   const words = texts.audit
   const show = query.get('show') === 'faults' ? 'faults' : 'all'
-  // A link names no moment, so that it is right tomorrow too.
+  // Links say `from=24h` instead of a time, so that they stay right tomorrow. This is the time that they mean.
   const [dayAgoMs] = useState(() => Math.floor((nowMs() - DAY_MS) / MINUTE_MS) * MINUTE_MS)
   const asked = new URLSearchParams(query)
   if (query.get('from') === '24h') asked.set('from', String(dayAgoMs))
@@ -110,7 +110,7 @@ export function AuditPage({ query }: PageProps) {
   )
 }
 
-/** The address has milliseconds since 1970, and the field has the browser's local time. */
+/** A field for a time filter. The address has milliseconds since 1970, and the field shows the browser's local time. */
 function TimeField({ name, label, query }: { name: string; label: string; query: URLSearchParams }) {
   const at = new Date(Number(query.get(name) || Number.NaN))
   const local = new Date(at.getTime() - at.getTimezoneOffset() * MINUTE_MS).toJSON()?.slice(0, 16) ?? ''

@@ -45,7 +45,7 @@ export function AuthorizationPage({ query }: PageProps) {
     if (first !== undefined) setFile(await chosenText(first, format.language))
     if (input.current) input.current.value = ''
   }
-  // Anywhere on the page: a browser would open a file that misses its place.
+  // The whole page accepts a dropped file. Otherwise the browser would open a file that misses the drop area.
   useEffect(() => {
     const over = (event: DragEvent) => {
       event.preventDefault()
@@ -71,7 +71,7 @@ export function AuthorizationPage({ query }: PageProps) {
     reloadKey()
     reloadIdentity()
   }
-  // A refresh from the head of the page brings a key, too.
+  // The page reloads its data when the key changes, for example after the refresh button has fetched one.
   useEffect(reloadAll, [now?.validity?.serial, now?.validity?.upcoming?.length])
   const validity = shown?.validity
   const isNew = validity?.serial === 0
@@ -232,7 +232,7 @@ export function AuthorizationPage({ query }: PageProps) {
   )
 }
 
-/** A key from the vendor's service that is valid today only: for a Sunday on which nobody answers the telephone. */
+/** The dialog that gets an emergency key from the vendor's service. The key is valid only today. */
 function EmergencyDialog({ onClose, onDone }: { onClose: () => void; onDone: () => void }) {
   const { texts, server } = useMonitor()
   const words = texts.authorization
@@ -272,7 +272,7 @@ function EmergencyDialog({ onClose, onDone }: { onClose: () => void; onDone: () 
   )
 }
 
-/** First says what the key would change, and then installs it. */
+/** The dialog that shows what a license key would change, and then installs it. */
 function InstallDialog({ file, onClose, onDone }: { file: string; onClose: () => void; onDone: () => void }) {
   const { texts, format, server } = useMonitor()
   const words = texts.authorization

@@ -37,7 +37,7 @@ function OverLimit() {
   )
 }
 
-/** Says what still works, whose data is shown and from when. */
+/** The banner for a cluster without a leader. It says what still works, and where the shown data comes from. */
 function WithoutLeader() {
   const monitor = useMonitor()
   useSeconds()

@@ -60,7 +60,7 @@ function Votes({ now }: { now: Now }) {
     .map(({ name }) => name)
   const unable = candidates.filter((member) => !able.includes(member)).map(({ name }) => name)
   const owner = now.members.find(({ address }) => address?.state === 'held')
-  // A member that is late has not said whether it has the address.
+  // A slow member has not said whether it holds the virtual address, so the page must not claim that nobody does.
   const nowhere = now.members.some(({ isSlow }) => isSlow) ? '–' : words.nowhere
   const address = now.members.find((member) => member.address !== undefined)?.address?.address
   return (
@@ -246,7 +246,7 @@ function State({ member: { isAlive, isSlow, drained, state, lag } }: { member: M
 
 const changesShown = 6
 
-/** The last ones. */
+/** The panel with the latest changes of the leader. */
 function LeaderChanges({ now: { term } }: { now: Now }) {
   const { texts, format, server } = useMonitor()
   const { nowMs } = useLive()

@@ -11,7 +11,7 @@ import { withoutPort } from './who.tsx'
 
 const icons: Readonly<Record<string, IconName>> = { inUse: 'ok', waived: 'off', query: 'search' }
 
-/** Whoever works has most of the time left: only the last minutes say something. */
+/** The time left at which an idle timeout is worth showing. Active users always have more left. */
 const soonMs = 10 * 60_000
 
 export function ConnectionsPage({ query }: PageProps) {

@@ -6,13 +6,13 @@ import type { Texts } from '../texts/index.ts'
 
 export const base = '/monitor/'
 
-/** Who has signed in. */
+/** The person who has signed in. */
 export interface Me {
   readonly name: string
   readonly role: string
-  /** Only if the person is limited to namespaces. */
+  /** The namespaces to which the person is limited. Absent if there is no such limit. */
   readonly namespaces?: readonly string[]
-  /** Absent: by a certificate, or the cluster asks nobody. */
+  /** How the person signed in. Absent for a client certificate, and if the cluster needs no sign-in. */
   readonly method?: 'password' | 'directory' | 'token'
   readonly passwordHelp?: string
   /** The person signed in without a leader, and may only look. */
@@ -25,11 +25,11 @@ export interface Monitor {
   readonly texts: Texts
   readonly format: Format
   readonly me: Me
-  /** The last state that the server told; undefined until the first one. */
+  /** The cluster's state as the server last sent it. Undefined until the first update. */
   readonly now: Now | undefined
-  /** The data is old: no leader, or no connection. */
+  /** True if the shown data is old, because the cluster has no leader or the page has no connection. */
   readonly isStale: boolean
-  /** How long the server has said nothing to somebody who looks. */
+  /** Returns how long the page has waited for an update from the server. */
   readonly silentMs: () => number
 }
 

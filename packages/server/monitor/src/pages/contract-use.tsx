@@ -10,7 +10,7 @@ type Days = ResultOf<'license.days'>
 type ProductDays = Days['products'][number] & {
   readonly title: string
   readonly total: number
-  /** What today's contract and overdraft lack for the busiest moment. */
+  /** The units that today's contract and overdraft would lack at the busiest moment. */
   readonly short: number
 }
 
@@ -80,7 +80,7 @@ function answerOf({ fullDays, missing, isCut, short }: ProductDays, words: Contr
   if (isCut) return `${words.full(fullDays)} ${words.cut(missing)}`
   const lack = missing === 0 ? words.nobodyLacked : words.missing(missing)
   const past = fullDays === 0 ? words.neverFull : `${words.full(fullDays)} ${lack}`
-  // They differ only if the contract has changed.
+  // `short` counts by today's contract and `missing` by the earlier one, so they differ only after a change.
   return short === missing ? past : `${past} ${short === 0 ? words.covered : words.short(short)}`
 }
 

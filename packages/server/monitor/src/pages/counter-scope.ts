@@ -9,7 +9,7 @@ export function scopeOf(
     .join(', ')
 }
 
-/** Such as "nf, company 01, branch 0101". */
+/** Returns a counter's name for people, such as "nf, company 01, branch 0101". */
 export function counterName(
   { name, scope }: Pick<Counter, 'name' | 'scope'>,
   words: Parameters<typeof scopeOf>[1],

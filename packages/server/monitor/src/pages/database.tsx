@@ -7,7 +7,7 @@ import { PageHead } from './page-head.tsx'
 import type { PageProps } from './page-props.ts'
 import { withoutPort } from './who.tsx'
 
-/** What database servers have: connections that they hand out, and the cores of their machines. */
+/** The page of the licenses that database servers hold: connections that they hand out, and processor cores. */
 export function DatabasePage({ query }: PageProps) {
   const { texts, format, server } = useMonitor()
   const { nowMs } = useLive()

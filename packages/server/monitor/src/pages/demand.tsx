@@ -6,7 +6,7 @@ import { PageHead } from './page-head.tsx'
 import type { PageProps } from './page-props.ts'
 import { Who } from './who.tsx'
 
-/** Products that count something else than users, as the ERP reports it. */
+/** The page of on-demand products, which count a metric that the ERP reports instead of users. */
 export function DemandPage({ query }: PageProps) {
   const { texts, format, server } = useMonitor()
   const { nowMs } = useLive()

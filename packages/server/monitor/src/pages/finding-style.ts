@@ -3,7 +3,7 @@ import type { Format } from '@tranca/web'
 import type { Attention } from '../server/attention.ts'
 import { valueStyle } from '../texts/value-style.ts'
 
-/** How a page writes the values of a finding or a verdict. */
+/** Returns the style in which a page writes the values of a finding or a verdict. */
 export function styleOf(format: Format, finding?: Attention): Style {
   const { language } = format
   return {

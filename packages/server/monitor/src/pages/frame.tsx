@@ -31,7 +31,7 @@ interface FrameProps {
   readonly onLeave: () => void
 }
 
-/** What every page has around it: state of the service, menu, and a word when there is no leader. */
+/** The frame around every page: the state of the service, the menu, and a notice while there is no leader. */
 export function Frame({ page, title, query, isOutdated, onLanguage, onLeave }: FrameProps) {
   const { texts, isStale } = useMonitor()
   const View = page?.view

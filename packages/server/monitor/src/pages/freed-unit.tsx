@@ -6,7 +6,11 @@ import { useProductUse } from './products.ts'
 
 // These sentences say whether somebody else gets a unit that a dialog takes away. They are empty until that is known.
 
-/** @param props `together`: the connections that end, which share their units */
+/**
+ * Says whether somebody else gets the unit after a release.
+ *
+ * @param props `together`: the connections that end, which share their units
+ */
 export function AfterRelease({ together }: { together: readonly Connection[] }) {
   const { texts, format } = useMonitor()
   const words = texts.connections

@@ -3,12 +3,12 @@ import { useEffect, useState } from 'preact/hooks'
 import type { UseHistory } from '../server/history.ts'
 import { useMonitor } from './context.ts'
 
-/** The value of an hour stands in its middle. */
+/** The curve draws the value of each hour in the middle of that hour. */
 export const halfHourMs = 1_800_000
 
 const retryMs = 2_000
 
-/** Use by hour, read again each minute. */
+/** Returns the license use by hour, and reads it again each minute. */
 export function useHistory(query: string): UseHistory | undefined {
   const { server } = useMonitor()
   const { nowMs } = useLive()
@@ -16,7 +16,7 @@ export function useHistory(query: string): UseHistory | undefined {
   const [tries, setTries] = useState(0)
   const minute = Math.floor(nowMs() / 60_000)
   useEffect(() => {
-    // An older answer may come later.
+    // Only the answer to the latest request counts, because an older answer may arrive after it.
     let isLast = minute >= 0
     let timer: ReturnType<typeof setTimeout> | undefined
     server.ask<UseHistory>(`/v1/monitor/history?${query}`).then(

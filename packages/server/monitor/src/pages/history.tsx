@@ -13,7 +13,7 @@ import { Report } from './report.tsx'
 
 const periods = [24, 7 * 24, 30 * 24] as const
 
-/** Use over days, for the talk about the contract. */
+/** The page of license use over several days, which helps to negotiate the contract. */
 export function HistoryPage({ query }: PageProps) {
   const { texts } = useMonitor()
   if (query.get('report')) return <Report />
@@ -28,7 +28,11 @@ export function HistoryPage({ query }: PageProps) {
   )
 }
 
-/** @param hours absent: thirteen months */
+/**
+ * The choice of the period that is shown.
+ *
+ * @param hours the chosen period, or absent for thirteen months
+ */
 function Choices({ hours }: { hours?: number }) {
   const { history: words, contractUse } = useMonitor().texts
   return (
@@ -163,7 +167,7 @@ function HourTable({ history }: { history: UseHistory }) {
             <tr key={hours[at]}>
               <th scope="row">{name}</th>
               {[units, connections, ...(users ? [users] : []), refused].map((values, column) => (
-                // The columns never change their order.
+                // The position can be the key, because the columns never change their order.
                 <td class="num" key={String(column)}>
                   <Count value={values[at]!} />
                 </td>

@@ -18,7 +18,7 @@ export function ImportDialog({ onClose }: { onClose: () => void }) {
     const body = { product: Number(chosen), users }
     const { refused: left } = await server.ask<Imported>('/v1/monitor/named/import', { method: 'POST', body })
     if (left.length < users.length) toast(words.imported(users.length - left.length))
-    // Those who are left stay in the field: somebody can mend the list, and try again.
+    // The refused users stay in the field, so that the person can correct the list and try again.
     setText(left.map(({ user }) => user).join('\n'))
     const [first] = left
     if (first === undefined) onClose()

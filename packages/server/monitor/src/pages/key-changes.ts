@@ -4,11 +4,11 @@ import type { Texts } from '../texts/index.ts'
 
 type Installed = ResultOf<'key.install'>
 
-/** The history of keys has only a part of what an installation answers. */
+/** The changes that a key has made. The history of keys records only some of the fields that `key.install` returns. */
 type Changes = Pick<Installed, 'added' | 'removed' | 'quantities'> &
   Partial<Pick<Installed, 'changed' | 'reducedBelowUse'>>
 
-/** What a new key changes, the worst first. */
+/** Describes what a new license key changes, the worst change first. */
 export function changesOf(
   { added, removed, changed = [], reducedBelowUse = [], quantities = [] }: Changes,
   words: Texts['authorization'],

@@ -11,7 +11,7 @@ import { TakeAwayDialog } from './take-away.tsx'
 const icons: Readonly<Record<string, IconName>> = { exclusive: 'lock', shared: 'user', delay: 'clock' }
 const kinds = ['lock', 'code', 'semaphore'] as const
 
-/** Who holds which lock, code or semaphore, and who waits for it. */
+/** The page of locks, codes and semaphores, with their holders and waiters. */
 export function LocksPage({ query }: PageProps) {
   const { texts, format, server, me } = useMonitor()
   const [taken, setTaken] = useState<Holding>()
@@ -51,7 +51,7 @@ export function LocksPage({ query }: PageProps) {
       filter: 'text',
       look: 'half',
       cell: ({ holders: [first], holderCount }) => {
-        // The only other holder of a user's lease is that user's save.
+        // If the first holder is a user's lease, the only other possible holder is that user's running save.
         const others = first?.untilMs === undefined ? words.others(holderCount - 1) : words.saving
         return <Two first={first?.owner ?? ''} second={holderCount > 1 ? others : (first?.client ?? '')} />
       },

@@ -32,7 +32,7 @@ type SignedIn = Me & { readonly page?: string }
 function App() {
   const [language, setLanguage] = useState<Language>(chosenLanguage)
   const [me, setMe] = useState<Me | null>()
-  /** The sign-in has ended, and nobody asked for that. */
+  /** True if the sign-in has ended although the person did not sign out. */
   const [isOver, setOver] = useState(false)
   const known = useRef(me)
   known.current = me
@@ -54,7 +54,8 @@ function App() {
     const look = () => {
       server.ask<SignedIn>('/v1/me').then(enter, (error: Error) => {
         if (error instanceof Problem && error.status === 401) return
-        // Without a leader nobody can say who it is. To ask for a password would help nobody.
+        // Without a leader the server cannot identify anybody, so the page shows the error instead of asking for a
+        // password.
         setTrouble(error.message)
         setTimeout(look, retryMs)
       })
@@ -68,7 +69,8 @@ function App() {
   }
   useEffect(() => {
     if (!me?.isProvisional || isOver) return undefined
-    // The frame reports a server that does not answer.
+    // A provisional sign-in is checked again until a leader confirms it. Errors are ignored, because the frame reports
+    // them.
     const timer = setInterval(() => server.ask<SignedIn>('/v1/me').then(enter, () => undefined), retryMs)
     return () => clearInterval(timer)
   }, [me?.isProvisional, isOver])
@@ -78,7 +80,7 @@ function App() {
   return (
     <>
       <Inside
-        // Another person does not find what this one was doing.
+        // The key resets the pages for another person, who must not see what the previous one was doing.
         key={`${me.role} ${me.name}`}
         me={me}
         texts={texts}
@@ -110,7 +112,7 @@ function Cover({ label, children }: { label: string; children: ComponentChildren
       aria-label={label}
       onCancel={(event) => event.preventDefault()}
       onClose={({ currentTarget }) => {
-        // Browsers close it with the second Escape, whatever the page says.
+        // Browsers close a modal dialog at the second Escape, whatever the page does, so it is opened again.
         if (currentTarget.isConnected) currentTarget.showModal()
       }}
     >
@@ -119,7 +121,7 @@ function Cover({ label, children }: { label: string; children: ComponentChildren
   )
 }
 
-/** Nobody can look at anything yet. */
+/** The screen that is shown until the server has said who is signed in. */
 function Waiting({ texts, trouble }: { texts: Texts; trouble: string }) {
   return (
     <div class="lone">
@@ -163,7 +165,7 @@ function Inside({
     () => ({ server, texts, format, me, now, isStale, silentMs: () => performance.now() - waitsMs }),
     [texts, format, me, now, isStale, waitsMs],
   )
-  // The first answer comes from the server that has sent this page.
+  // The build of this tab's pages. It is taken from the first update, which comes from the server that sent them.
   const own = useRef<string>(undefined)
   own.current ??= now?.pages
   const isOutdated = now !== undefined && now.pages !== own.current

@@ -4,7 +4,7 @@ import { mayOpen } from './page-scopes.ts'
 import { type MonitorPage, pages } from './pages.ts'
 import { useUnusedPages } from './unused-pages.ts'
 
-/** The topic of the findings that an entry counts. */
+/** The topic of the findings that each entry of the menu counts. */
 const topics: Partial<Record<MonitorPage['group'], string>> = {
   numbers: 'numbers',
   locks: 'locks',
@@ -46,7 +46,7 @@ export function Menu({ page }: { page: MonitorPage | undefined }) {
   )
 }
 
-/** The pages that share an entry of the menu. */
+/** The tabs of the pages that share one entry of the menu. */
 export function Tabs({ page }: { page: MonitorPage }) {
   const { texts, format, now, me } = useMonitor()
   const unused = useUnusedPages(page.group).filter((name) => name !== page.name)

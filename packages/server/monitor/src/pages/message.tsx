@@ -3,7 +3,7 @@ import { useState } from 'preact/hooks'
 import type { Connection } from '../server/lists/connections.ts'
 import { useMonitor } from './context.ts'
 
-/** Writes to a user. The application that has the license shows it. */
+/** The dialog that sends a message to a user. The application that holds the user's license shows it. */
 export function MessageDialog({ connection, onClose }: { connection: Connection; onClose: () => void }) {
   const { texts, server } = useMonitor()
   const words = texts.connections

@@ -4,9 +4,9 @@ import { useState } from 'preact/hooks'
 import { useMonitor } from './context.ts'
 import { useProducts } from './products.ts'
 
-/** The choice among products whose units belong to users. */
+/** Lets the person choose one of the named products, whose units are assigned to users. */
 export function useNamedProduct(): {
-  /** Its number as text; empty: there is no such product. */
+  /** The id of the chosen product as text, or empty if there is no named product. */
   readonly chosen: string
   readonly field: ComponentChild
 } {

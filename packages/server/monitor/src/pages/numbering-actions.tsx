@@ -6,7 +6,7 @@ import type { Counter, Doubt, Gap } from '../server/names.ts'
 import { useMonitor } from './context.ts'
 import { counterName } from './counter-scope.ts'
 
-/** Such as "nf, company 01, branch 0101, namespace production". */
+/** Returns a counter's full name, such as "nf, company 01, branch 0101, namespace production". */
 function placeOf(
   counter: Pick<Counter, 'namespace' | 'name' | 'scope'>,
   words: Parameters<typeof counterName>[1],
@@ -17,10 +17,10 @@ function placeOf(
 /** Tax authorities want a reason of this length. */
 const { reasonLengthMin, reasonLengthMax } = wireLimits
 
-/** Nobody else's names: what is done here belongs to the person who is signed in. */
+/** Returns the owner for changes of numbers, which is always the person who is signed in. */
 export const useOwner = () => useMonitor().me.name || 'monitor'
 
-/** Takes free numbers out for good, with the reason that the tax authority wants. */
+/** The dialog that turns free numbers into a permanent gap, with the reason that the tax authority requires. */
 export function GapDialog({
   numbers,
   onClose,
@@ -39,7 +39,7 @@ export function GapDialog({
   const [reason, setReason] = useState('')
   const [isTried, setTried] = useState(false)
   const isShort = reason.trim().length < reasonLengthMin
-  // Without the definition, the digits that the numbers are written with say how the sequence counts.
+  // If the sequence's definition is unknown, the characters of the numbers show whether it is decimal or `soma1`.
   const form =
     numbers.spec ??
     ({
@@ -113,7 +113,7 @@ export function documentText(
   return document === 'holderLost' ? words.holderLost : words.settleDocument(document)
 }
 
-/** Says how a number in doubt has ended. */
+/** The dialog in which a person says what became of a number in doubt. */
 export function SettleDialog({ doubt, onClose }: { doubt: Doubt; onClose: () => void }) {
   const { texts, server } = useMonitor()
   const owner = useOwner()
@@ -184,7 +184,7 @@ const endings = ['filed', 'accepted', 'rejected', 'reopened', 'used'] as const
 /** The receipt number (`nProt`) of the Brazilian tax authority. */
 const PROTOCOL = /^\d{15,17}$/
 
-/** Writes down what the tax authority knows of a gap. */
+/** The dialog that records a gap's declaration, or the tax authority's answer to it. */
 export function FileDialog({ gap, onClose }: { gap: Gap; onClose: () => void }) {
   const { texts, server } = useMonitor()
   const owner = useOwner()
@@ -224,7 +224,7 @@ export function FileDialog({ gap, onClose }: { gap: Gap; onClose: () => void }) 
   const act = async () => {
     setTried(true)
     if (wrong !== undefined) return
-    // Only what was sent has an answer. The same answer again corrects its protocol or code.
+    // Only a filed gap can get an answer, so the gap is filed first. Repeating an answer corrects its protocol or code.
     if (isAnswer && ![state, 'filed', 'exported'].includes(seen.current.state)) await note('filed', {})
     await note(state, state === 'rejected' ? { code: answer.trim() } : { protocol })
     onClose()

@@ -64,7 +64,7 @@ export function OverviewPage() {
   )
 }
 
-/** A product that the list of shortages has already needs no warning that it is full. */
+/** Returns the cards without the warnings about full products that the list of shortages already shows. */
 function withoutRepeats({ cards, shortages }: Now): Now['cards'] {
   const short = new Set(
     shortages?.rows.flatMap(({ installation, products }) =>

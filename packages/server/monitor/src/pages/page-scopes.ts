@@ -3,7 +3,7 @@ import type { Me } from './context.ts'
 
 type PageName = keyof Texts['pages']
 
-/** The pages whose routes work for a tenant. All others are of the whole cluster. */
+/** The pages that a person who is limited to namespaces can open. All other pages are about the whole cluster. */
 const ofNamespaces: ReadonlySet<PageName> = new Set([
   'overview',
   'numbers',

@@ -22,11 +22,11 @@ import { SitesPage } from './sites.tsx'
 import { CompaniesPage, UsageLogPage } from './usage.tsx'
 
 export interface MonitorPage {
-  /** Its address, and its name in the texts. */
+  /** The page's name in its address, which is also the key of its title in the texts. */
   readonly name: keyof Texts['pages']
   readonly group: keyof Texts['groups']
   readonly view: ComponentType<PageProps>
-  /** It begins with the verdict, and shows the banners below that. */
+  /** True if the page begins with the verdict, and shows the banners below it. */
   readonly hasVerdict?: true
 }
 

@@ -2,10 +2,10 @@ import { Dialog, Problem, TextField, toast } from '@tranca/web'
 import { useState } from 'preact/hooks'
 import { useMonitor } from './context.ts'
 
-/** As `tranca user add` wants it. */
+/** The minimum length of a password, the same as in `tranca user add`. */
 export const passwordMin = 10
 
-/** A local user changes their own password. */
+/** The dialog in which a local user changes their own password. */
 export function PasswordDialog({ onClose }: { onClose: () => void }) {
   const { texts, server } = useMonitor()
   const words = texts.password

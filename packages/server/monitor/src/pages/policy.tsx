@@ -8,7 +8,7 @@ import { PageHead } from './page-head.tsx'
 
 type Policy = ResultOf<'policy.get'>
 
-/** What people who were refused get to see. */
+/** The page that sets what refused users get to see. */
 export function PolicyPage() {
   const { texts, server } = useMonitor()
   const { value: policy, trouble, reload } = useAnswer<Policy>(server, '/v1/ops/policy.get')
@@ -29,7 +29,9 @@ export function PolicyPage() {
 
 const keptDays = [0, 7, 30, 60, 90] as const
 
-/** How long the cluster keeps who used what. It stands with the rules of licenses, which stay as they are. */
+/**
+ * The panel that sets for how many days the cluster keeps usage records. Saving it leaves the license rules unchanged.
+ */
 function Keeping() {
   const { texts, server, me } = useMonitor()
   const { value: book, reload } = useAnswer<ResultOf<'license.rulesGet'>>(server, '/v1/ops/license.rulesGet')
@@ -46,7 +48,7 @@ function Keeping() {
     toast(words.saved, days < usageDays ? words.keepSaved : undefined)
   }
   const choose = (days: number) => {
-    // An arrow key chooses, too: nobody loses records by it.
+    // A shorter time needs a confirmation, because an arrow key also chooses, and must not delete records.
     if (days < usageDays) setFewer(days)
     else save(days).catch((error: Error) => setTrouble(error.message))
   }
@@ -85,7 +87,10 @@ function Keeping() {
   )
 }
 
-/** Messages leave from the members: their addresses and secrets stand in a file there, not in the cluster. */
+/**
+ * The panel about alarms. Members send them, so their addresses and secrets are in each member's file, not in the
+ * cluster.
+ */
 function Alarms() {
   const { texts, now } = useMonitor()
   const words = texts.policy
@@ -108,7 +113,7 @@ function Alarms() {
           {steps.map(([what, command = '']) => (
             <li key={command}>
               {what} <span class="code">{command}</span>
-              {/* The steps are for each member, and a cluster may have members on both systems. */}
+              {/* The Windows form of the command is shown too if it differs, because a cluster may have members on both systems. */}
               {forSystem(command, 'win32') !== command && (
                 <>
                   {' (Windows: '}
@@ -126,10 +131,13 @@ function Alarms() {
 function PolicyForm({ policy, onSaved }: { policy: Policy; onSaved: () => void }) {
   const { texts, server, me } = useMonitor()
   const words = texts.policy
-  /** What is not saved yet. Somebody else may save something meanwhile. */
+  /**
+   * The fields that were edited and not saved. They are kept apart, because somebody else may save the policy
+   * meanwhile.
+   */
   const [changes, setChanges] = useState<Partial<Policy>>({})
   const draft = { ...policy, ...changes }
-  /** The policy in which the typing began. */
+  /** The policy as it was when the person began to edit it. */
   const seen = useRef(policy)
   if (Object.keys(changes).length === 0) seen.current = policy
   const saved = useRef(0)
@@ -139,7 +147,7 @@ function PolicyForm({ policy, onSaved }: { policy: Policy; onSaved: () => void }
   const [trouble, setTrouble] = useState('')
   const isAdmin = me.role === 'admin'
   const isSame = (Object.keys(policy) as (keyof Policy)[]).every((name) => draft[name] === policy[name])
-  // As people copy it: with a space that nobody sees, or with the slash that browsers add.
+  // A pasted address may have invisible spaces, or the final slash that browsers add.
   const publicUrl = draft.publicUrl.trim().replace(/\/$/, '')
   const isAddress = publicUrl === '' || /^https?:\/\/[^\s/]+$/.test(publicUrl)
   const save = async (event: SubmitEvent) => {
@@ -162,7 +170,7 @@ function PolicyForm({ policy, onSaved }: { policy: Policy; onSaved: () => void }
     } catch (error) {
       const isLate = error instanceof Problem && error.kind === 'versionDiffers'
       setTrouble(isLate ? texts.changedMeanwhile : (error as Error).message)
-      // Refused: somebody else may have made this version a moment ago.
+      // The policy is also reloaded after a refusal, because somebody else may have just changed it.
       onSaved()
     }
   }

@@ -3,10 +3,10 @@ import { useEffect, useState } from 'preact/hooks'
 import type { PreviewAnswer, PreviewRequest } from '../server/preview.ts'
 import { useMonitor } from './context.ts'
 
-/** The leader is not asked for each letter that somebody types. */
+/** The pause in typing after which the preview is requested, so that not every letter causes a request. */
 const typingMs = 250
 
-/** For a dialog: whom a change would shut out. Its action is disabled until the cluster has answered. */
+/** Previews which users a change would shut out. A dialog disables its action until the cluster has answered. */
 export function usePreview(
   change: PreviewRequest | undefined,
   explain = (error: Error) => error.message,

@@ -5,7 +5,7 @@ import { useMonitor } from './context.ts'
 
 type Product = ResultOf<'license.list'>['products'][number]
 
-/** The products of production, for choices and names. */
+/** Returns the products of the production installation, for choice fields and for product names. */
 export function useProducts(): readonly Product[] {
   const { server } = useMonitor()
   const path = '/v1/licenses/products?installation=production'

@@ -2,7 +2,7 @@ import { Dialog, useLive } from '@tranca/web'
 import type { Holding } from '../server/names.ts'
 import { useMonitor } from './context.ts'
 
-/** Who waits for a lock or a semaphore, in the order of the queue. */
+/** The dialog that lists the waiters of a lock or a semaphore, in the order of the queue. */
 export function QueueDialog({ holding, onClose }: { holding: Holding; onClose: () => void }) {
   const { texts, format } = useMonitor()
   const { nowMs } = useLive()

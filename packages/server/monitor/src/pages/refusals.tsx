@@ -8,7 +8,10 @@ import { ExportLink } from './export-link.tsx'
 import { PageHead } from './page-head.tsx'
 import type { PageProps } from './page-props.ts'
 
-/** Too few units is bad; a rule that somebody made deliberately is a warning; the rest is none of both. */
+/**
+ * The color of each cause of a refusal. Too few units is bad, a deliberate rule is a warning, and other causes are
+ * neutral.
+ */
 const causeTones: Readonly<Record<string, Tone>> = {
   exhausted: 'bad',
   timeout: 'bad',

@@ -10,7 +10,7 @@ import { useOnce } from './use-once.ts'
 const minuteMs = 60_000
 const coolDowns = [0, 5, 10, 30, 60]
 
-/** Takes a unit back, after it said who is affected. */
+/** The dialog that shows who would be affected, and then takes a license unit back. */
 export function ReleaseDialog({
   connection,
   reason: suggested = '',

@@ -34,7 +34,7 @@ function PortalLink({ href, label }: { href: string; label: string }) {
   )
 }
 
-/** The holders who have been idle for the longest time. */
+/** The dialog that offers to free the units of the holders who have been idle longest. */
 export function FreeDialog({ shortage, onClose }: Props) {
   const { texts, format, me } = useMonitor()
   const { nowMs } = useLive()
@@ -88,7 +88,10 @@ export function FreeDialog({ shortage, onClose }: Props) {
   )
 }
 
-/** Units that are paid for and idle elsewhere. This cluster knows its own shares and sites; the portal knows the rest. */
+/**
+ * The dialog that lists units that are idle in this cluster's other share or at its sites. Only the portal knows
+ * others.
+ */
 export function MoveDialog({ shortage, onClose }: Props) {
   const { texts, server, me } = useMonitor()
   const words = texts.shortage
@@ -147,12 +150,12 @@ export function MoveDialog({ shortage, onClose }: Props) {
   )
 }
 
-/** Units of different products have no sum. */
+/** Returns the label of the button that asks the vendor for units. It never adds up units of different products. */
 export function askLabel(wanted: readonly WantedUnits[], words: ShortageTexts): string {
   return wanted.length === 1 ? words.ask(wanted[0]!.units) : words.askSeveral
 }
 
-/** The text of the request. The portal gets it ready to send. */
+/** The dialog with the text of a request for more units. The portal receives it ready to send. */
 export function AskDialog({ wanted, onClose }: { wanted: readonly WantedUnits[]; onClose: () => void }) {
   const { texts } = useMonitor()
   const words = texts.shortage

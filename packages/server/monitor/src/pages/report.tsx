@@ -10,7 +10,7 @@ import { useWholeList } from './whole-list.ts'
 
 const days = 30
 
-/** Thirty days on paper, for the talk about the contract. */
+/** The printable report on thirty days of license use, which helps to negotiate the contract. */
 export function Report() {
   const { texts, format, server } = useMonitor()
   const { nowMs } = useLive()
@@ -64,7 +64,7 @@ export function Report() {
               { title: words.share, look: 'num' },
               ...countColumns,
             ]}
-            // Without its use, a product would seem to be useless.
+            // Products are listed only after their use has loaded. Until then they would seem unused.
             rows={((byProduct && products) ?? [])
               .filter(({ total, fill, product }) => total > 0 || fill === 'over' || used.has(String(product)))
               .map(({ product, name, total, isDropped }) => {

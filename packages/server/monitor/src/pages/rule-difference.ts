@@ -2,7 +2,7 @@ import type { RequestOf } from '@tranca/client'
 
 export type Rule = RequestOf<'license.rules'>['rules'][number]
 
-/** Two rules with the same key say the same. The page reads them again and again, and gets other objects each time. */
+/** Returns a key that is the same for equal rules. Objects cannot be compared, because each reload makes new ones. */
 const keyOf = ({ kind, product, subject: { type, value }, amount, ms }: Rule) =>
   JSON.stringify([kind, product, type, value, amount, ms])
 
@@ -12,7 +12,7 @@ export function missingIn(others: readonly Rule[], rules: readonly Rule[]): read
   return rules.filter((rule) => !known.has(keyOf(rule)))
 }
 
-/** All rules but this one; one that is there twice stays once. */
+/** Returns the rules without `removed`. If that rule is in the list twice, one copy stays. */
 export function without(removed: Rule, rules: readonly Rule[]): readonly Rule[] {
   const at = rules.findIndex((rule) => keyOf(rule) === keyOf(removed))
   return at < 0 ? rules : rules.toSpliced(at, 1)

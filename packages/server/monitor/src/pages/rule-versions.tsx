@@ -14,19 +14,19 @@ const path = '/v1/ops/license.rulesVersions'
 const shownMax = 20
 
 interface VersionsProps {
-  /** In force. */
+  /** The rules that are in force. */
   readonly rules: readonly Rule[]
   readonly version: number
   readonly onRestore: (rules: readonly Rule[]) => Promise<void>
 }
 
-/** Who changed the rules and when, and the way back to those of an earlier day. */
+/** The list of who changed the rules and when, with a way to restore an earlier version. */
 export function RuleVersions(props: VersionsProps) {
   const { texts, format, server, me } = useMonitor()
   const { nowMs } = useLive()
   const { value: found, reload } = useAnswer<Found>(server, path)
   const [shown, setShown] = useState<Version>()
-  // The rules have changed, here or elsewhere.
+  // The list is reloaded whenever the rules change, on this page or elsewhere.
   useEffect(reload, [props.version])
   const words = texts.rules
   if (found === undefined || found.versions.length === 0) return null
@@ -82,7 +82,7 @@ export function RuleVersions(props: VersionsProps) {
   )
 }
 
-/** What would change if the rules of an earlier version came back. */
+/** The dialog that shows what would change if an earlier version of the rules were restored. */
 function VersionDialog({
   rules,
   version,
@@ -104,7 +104,8 @@ function VersionDialog({
   ]
   const [seen, setSeen] = useState(version)
   const restore = async (rules: readonly Rule[]) => {
-    // The differences have changed under the reader's eyes.
+    // If the rules changed while the dialog was open, the first click is refused, so that the person reads the new
+    // differences.
     setSeen(version)
     if (seen !== version) throw new Error(texts.changedMeanwhile)
     await onRestore(rules)

@@ -50,7 +50,7 @@ export function RulesPage() {
   const preview = usePreview(left && { rules: left })
   const save = async (rules: readonly Rule[]) => {
     const body = { op: 'license.rules', rules, version: found!.version + 1 }
-    // Refused: somebody else may have made this version a moment ago.
+    // The rules are also reloaded after a refusal, because somebody else may have just changed them.
     const { ended } = await server
       .ask<{ ended: number }>('/v1/monitor/command', { method: 'POST', body })
       .finally(reload)

@@ -10,7 +10,7 @@ import { UndistributedNotice } from './undistributed.tsx'
 
 type Action = 'free' | 'move' | 'explain'
 
-/** The page on which a cause is mended, if more units do not mend it. */
+/** For each cause of a refusal that more units would not remove, the page on which it can be removed. */
 const pages: Readonly<Record<string, 'rules' | 'named' | 'demand' | 'authorization' | 'cluster'>> = {
   overMax: 'rules',
   excluded: 'rules',
@@ -23,7 +23,10 @@ const pages: Readonly<Record<string, 'rules' | 'named' | 'demand' | 'authorizati
   noHardlock: 'cluster',
 }
 
-/** Who cannot work, in which module and why, with what helps. Nothing is shown while everybody can work. */
+/**
+ * The list of people who cannot work, with the module, the cause and the remedies. It is hidden while everybody can
+ * work.
+ */
 export function ShortageList({ shortages }: { shortages: Shortages | undefined }) {
   const { texts } = useMonitor()
   // A dialog stays open when its row goes away.
@@ -68,7 +71,7 @@ function leftOut({ moreRows, unchecked }: Shortages, words: Texts['shortage']): 
   return notes.filter(Boolean).join(' ') || undefined
 }
 
-/** One request for all modules. */
+/** Shows the units to ask the vendor for, as one request for all modules. */
 function Wanted({
   wanted,
   onAsk,

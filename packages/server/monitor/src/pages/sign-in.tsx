@@ -5,7 +5,7 @@ import { type Me, server } from './context.ts'
 
 interface SignInProps {
   readonly texts: Texts
-  /** The person was signed in, and did not sign out. */
+  /** True if the person's sign-in has ended although they did not sign out. */
   readonly hasEnded: boolean
   readonly onLanguage: (language: Language) => void
   readonly onEnter: (me: Me & { readonly page?: string }) => void
@@ -131,7 +131,7 @@ function troubleOf(error: unknown, { signIn, live, otherCode }: Texts, byToken: 
   if (error.status !== 401) return { title: error.message }
   if (byToken) return { title: signIn.wrongToken }
   if (reason === 'passwordsNeedTls') return { title: signIn.needsTls, text: signIn.needsTlsHint }
-  // The directory's own causes, such as a password that has expired.
+  // A refusal with a reason comes from the directory, such as for an expired password, and is shown as it is.
   if (reason !== undefined) return { title: error.message }
   if (typeof attemptsLeft !== 'number') return { title: signIn.wrong }
   const left = signIn.left(attemptsLeft)

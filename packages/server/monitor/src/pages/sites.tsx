@@ -33,7 +33,7 @@ export function SitesPage(props: PageProps) {
   )
 }
 
-/** At a site: what its center has lent to it, and until when. */
+/** The panel of a site that shows which units its center has lent to it, and until when. */
 function LentUnits({ own: { site, products } }: { own: OwnSite }) {
   const { texts, format } = useMonitor()
   const { nowMs } = useLive()
@@ -67,7 +67,7 @@ function LentUnits({ own: { site, products } }: { own: OwnSite }) {
   )
 }
 
-/** Other clusters of the customer, and the units of this contract that they have. */
+/** The page of a center. It lists the customer's other clusters, and the units of this contract that each one has. */
 function CenterPage({ query }: PageProps) {
   const { texts, format, server, me } = useMonitor()
   const { nowMs } = useLive()

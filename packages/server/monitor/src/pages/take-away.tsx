@@ -11,7 +11,7 @@ export function TakeAwayDialog({ holding, onClose }: { holding: Holding; onClose
   const { texts, server } = useMonitor()
   const words = texts.locks
   const { kind, namespace, name, queued } = holding
-  // The row of a semaphore does not have its holders.
+  // The holders of a semaphore are fetched separately, because its row in the list lacks them.
   const { value: semaphore, trouble } = useOnce<ResultOf<'semaphore.get'>>(
     kind === 'semaphore' ? `/v1/ops/semaphore.get?${new URLSearchParams({ namespace, name })}` : undefined,
   )

@@ -3,14 +3,14 @@ import type { Page, Server } from '@tranca/web'
 import { useEffect, useState } from 'preact/hooks'
 import { useMonitor } from './context.ts'
 
-/** The pages that are about one kind of product. */
+/** The nature of the products that each of these pages is about. */
 const natures: Readonly<Record<string, string>> = {
   named: 'named',
   demand: 'onDemand',
   dbaccess: 'processing',
 }
 
-/** The pages of this group of the menu for which the key has no product. */
+/** Returns the pages of a menu group for which the license key has no product. */
 export function useUnusedPages(group: string): readonly string[] {
   const { server, now } = useMonitor()
   const [unused, setUnused] = useState(Object.keys(natures))
@@ -30,7 +30,7 @@ async function readUnused(server: Server, signal: AbortSignal): Promise<string[]
     (page) => !products.some(({ nature }) => nature === natures[page]),
   )
   if (!unused.includes('dbaccess')) return unused
-  // A database server may also lease the units of an ordinary product.
+  // The page of databases stays if it has rows, because a database server may also lease units of an ordinary product.
   const { total } = await server.ask<Page<unknown>>('/v1/monitor/database?size=1', { signal })
   return unused.filter((page) => page !== 'dbaccess' || total === 0)
 }

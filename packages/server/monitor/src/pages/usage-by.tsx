@@ -6,7 +6,7 @@ import { amountColumns, usageChoices } from './usage-columns.tsx'
 
 export type Consumer = 'company' | 'product' | 'feature' | 'user' | 'hour'
 
-/** Use by one of these. A click on a company shows its products. */
+/** The table of license use, grouped by `by`. A click on a company shows its products. */
 export function UsageBy({ query, by }: PageProps & { by: Consumer }) {
   const { texts, format, server } = useMonitor()
   const words = texts.usage
@@ -18,7 +18,7 @@ export function UsageBy({ query, by }: PageProps & { by: Consumer }) {
   const productsOf = (company: string) => {
     return to('companies', { by: 'companyProduct', company, days: query.get('days') ?? '' })
   }
-  // A peak is known for products, features and hours only.
+  // Companies and users get no column for the peak, which is known only for products, features and hours.
   const isConsumer = by === 'company' || by === 'user'
   const columns: readonly TableColumn<UsageRow>[] = [
     {

@@ -7,7 +7,7 @@ type Amount = 'inUse' | 'peak' | 'unitHours' | 'checkouts' | 'denied'
 /** Parameters of the address that say which use is shown. */
 export const usageChoices = ['days', 'by', 'part'] as const
 
-/** A column for each of these amounts. On a telephone, the first one stands in the corner. */
+/** Returns a table column for each named amount. On a telephone, the first one is shown in the corner of the row. */
 export function amountColumns<Name extends Amount>(
   words: Texts['usage'],
   names: readonly Name[],

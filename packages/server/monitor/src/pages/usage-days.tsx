@@ -52,7 +52,7 @@ export function UsageDays({ query }: PageProps) {
   )
 }
 
-/** When the vendor has answered, and why it did not since then. */
+/** Shows when the vendor last accepted a usage report, and why no later report has succeeded. */
 function LastReport() {
   const { texts, format, now } = useMonitor()
   const { nowMs } = useLive()

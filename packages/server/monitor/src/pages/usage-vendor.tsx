@@ -8,10 +8,12 @@ type UsageDays = NonNullable<RefreshRequest['usage']>
 
 interface Preview {
   readonly identity: ResultOf<'activation.get'>['state']
-  /** The request as it would be sent, to the byte. Undefined: the cluster has no identity that could send one. */
+  /**
+   * The exact text of the request that would be sent. Undefined if the cluster has no identity with which to send one.
+   */
   readonly file?: string
   readonly usage: UsageDays
-  /** The configuration names a service of the vendor. */
+  /** True if the configuration names the vendor's service. */
   readonly hasService: boolean
 }
 
@@ -142,7 +144,7 @@ function PreviewOf({ preview, days }: { preview: Preview; days: number }) {
 
 const hourMs = 3_600_000
 
-/** For those who carry the request to the portal, or want to keep it. */
+/** The link that saves the usage request as a file, to keep it or to upload it to the portal. */
 function SaveLink({ file }: { file: string }) {
   const { texts } = useMonitor()
   const [url, setUrl] = useState('')

@@ -23,9 +23,9 @@ export function UsageLogPage({ query }: PageProps) {
 
 type Kind = Consumer | 'companyProduct' | 'day'
 
-/** Lists of the server; all others are in `usage`. */
+/** The server's list for each grouping that has its own. All other groupings come from the list `usage`. */
 const lists: Partial<Record<Kind, string>> = { companyProduct: 'companies', day: 'usage-days' }
-/** Filters and sort of one list mean nothing to another. */
+/** These parameters are cleared when the grouping changes, because one list's filters and order do not fit another. */
 const forget = { key: '', company: '', product: '', find: '', sort: '', page: '' }
 
 function UsagePage({
@@ -43,7 +43,7 @@ function UsagePage({
   if (list === 'usage') asked.set('by', by)
   else asked.delete('by')
   if (by === 'hour' && !asked.get('sort')) asked.set('sort', '-key')
-  // The days are those that the vendor counts.
+  // The list by day never shows homologation, because it shows the days as the vendor counts them.
   const part = by !== 'day' && query.get('part') === 'homologation' ? 'homologation' : 'counted'
   if (part === 'counted') asked.delete('part')
   return (

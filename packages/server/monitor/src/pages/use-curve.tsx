@@ -9,10 +9,10 @@ import { useRecent } from './use-recent.ts'
 const modes = ['recent', 'day'] as const
 type Mode = (typeof modes)[number]
 
-/** A day with fewer hours than this is no curve yet. */
+/** The hours of data from which the curve of the last day is worth drawing. */
 const hoursForDay = 3
 
-/** Units in use: of the last day, or of the last minutes, where people watch them change. */
+/** The curve of the units in use, over the last day or over the last minutes. */
 export function UseCurve() {
   const { texts } = useMonitor()
   const { overview } = texts
@@ -65,7 +65,7 @@ function DayCurve() {
   )
 }
 
-/** Moves while people look at it. */
+/** The curve of the last minutes, which moves while the page is open. */
 function RecentCurve() {
   const { texts, format } = useMonitor()
   const { overview } = texts
@@ -97,7 +97,7 @@ function RecentCurve() {
   )
 }
 
-/** What the dashed line says, if there is one. */
+/** The caption of the curve. It explains the dashed line of a leader change, if there is one. */
 function Foot({ leaders: [last], children }: { leaders: readonly LeaderChange[]; children: string }) {
   const { texts, format } = useMonitor()
   const { nowMs } = useLive()

@@ -14,7 +14,8 @@ export function usersOf(text: string): {
 } {
   try {
     const rows = readList(text)
-    // Titles have no empty cell, so only the first of the widest lines can be the titles.
+    // The title row is taken to be the first of the rows with the most filled cells, because titles leave no cell
+    // empty.
     const widths = rows.slice(0, 20).map((cells) => cells.filter((cell) => cell !== '').length)
     const at = widths.indexOf(Math.max(...widths))
     const titles = rows[at] ?? []

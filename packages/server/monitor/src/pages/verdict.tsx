@@ -17,7 +17,7 @@ export function Verdict({ only }: { only?: 'numbers' }) {
         <span class="bone" />
       </div>
     )
-  // An old "works" would be a false comfort. A banner says that the page has lost the monitor.
+  // An old verdict is hidden, because its "works" could be false. A banner says that the connection is lost.
   if (silentMs() > VERDICT_AGE_MAX_MS) return null
   const style = { language: format.language, moment: (wallMs: number) => format.moment(wallMs, nowMs()) }
   const lines = describeVerdict(now.verdict, style).filter(

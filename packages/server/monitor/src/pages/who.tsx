@@ -1,11 +1,14 @@
 import { Two } from '@tranca/web'
 import { useMonitor } from './context.ts'
 
-/** The port of a caller is another one each time, and says nothing to people; nor does the IPv6 form of an IPv4 address. */
+/**
+ * Shortens a caller's address for people. It drops the port, which changes each time, and the IPv6 prefix of an IPv4
+ * address.
+ */
 export const withoutPort = (address: string): string =>
   address.replace(/:\d+$/, '').replace(/::ffff:(?=\d+\.)/i, '')
 
-/** Who did something, as the cluster writes it: the person, then the program and its address. */
+/** Shows who did something. The cluster records the person, then the program and its address. */
 export function Who({ by }: { by: string }) {
   const { texts } = useMonitor()
   const [who = '', ...from] = by.split(', ')

@@ -5,7 +5,7 @@ import { useMonitor } from './context.ts'
 const pageSize = 200
 const retryMs = 2_000
 
-/** All rows of a list, for paper. Undefined until the last one is here. */
+/** Fetches all rows of a list for printing. Returns undefined until the last row has arrived. */
 export function useWholeList<Row>(path: string, query: Readonly<Record<string, string>>) {
   const { server } = useMonitor()
   const [whole, setWhole] = useState<{ readonly asked: string; readonly rows: readonly Row[] }>()

@@ -32,7 +32,7 @@ const commands = [
 type PageCommand = (typeof commands)[number]
 const known: ReadonlySet<string> = new Set(commands)
 
-/** What pages change. The nodes decide who may do it. */
+/** The routes with which pages change the cluster. The members decide who may use them. */
 export const actionRoutes: readonly ExtraRoute[] = [
   {
     method: 'POST',
@@ -42,7 +42,7 @@ export const actionRoutes: readonly ExtraRoute[] = [
       const { namespace, installation, ...request } = await visit.json()
       const { op } = request
       if (!known.has(String(op))) throw wrongField('op', String(op), expect('anyOf', { options: commands }))
-      // The client checks the fields, and the nodes the rights.
+      // The command is passed on unchecked: the client library checks its fields, and the members check the rights.
       const command = {
         ...request,
         ...(op === 'user.remove' && { keepsAdmin: true }),
@@ -54,7 +54,7 @@ export const actionRoutes: readonly ExtraRoute[] = [
   },
   previewRoute,
   {
-    // It changes nothing, but its rules do not fit into an address.
+    // This route changes nothing. It uses POST because the rules do not fit into an address.
     method: 'POST',
     path: '/v1/monitor/rules/try',
     scope: 'cluster',
@@ -94,10 +94,11 @@ export const actionRoutes: readonly ExtraRoute[] = [
       if (typeof name !== 'string' || name === '') throw wrongField('name', String(name), expect('name'))
       if (typeof password !== 'string') throw wrongField('password', 'no text', expect('text'))
       if (password !== '') checkPasswordSize('password', password)
-      // A hash takes time on purpose: only administrators may ask for one.
+      // The role is checked before the password is hashed, because hashing is deliberately slow.
       const { role: own } = await caller.principal()
       const hash = password === '' || own !== 'admin' ? '' : await hashPassword(password)
-      // A local user of such a name would shut its namesake of the directory out.
+      // A new local user must not have the directory's prefix, because it would shut out the directory's user of that
+      // name.
       if (name.startsWith(DIRECTORY_PREFIX) && !(await isUser(caller.admin, name)))
         throw wrongField('name', name, expect('localName', { prefix: DIRECTORY_PREFIX }))
       const request = {

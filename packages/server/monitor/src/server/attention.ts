@@ -14,9 +14,9 @@ import { wordings } from './wordings.ts'
 export interface Attention extends Omit<TopicFinding, 'severity'> {
   readonly level: Exclude<Severity, 'ok'>
   readonly kind: string
-  /** It is over, and the timeline has the details. */
+  /** True if the problem is over. The timeline has its details. */
   readonly isPast?: true
-  /** The member that it is about. */
+  /** The member that the finding is about. */
   readonly member?: string
   /** `values.reason` in Portuguese, if a member said it in English. */
   readonly reasonPtBr?: string
@@ -25,7 +25,7 @@ export interface Attention extends Omit<TopicFinding, 'severity'> {
 /** Translates an English sentence of a member, in place of the monitor's own texts. */
 export type Translate = (sentence: string, language: 'pt-BR') => string
 
-/** Programs know these findings by another `kind`. For all others, the kind is the code. */
+/** The `kind` under which programs know some findings. For all other findings, the kind is the code. */
 const kinds: Partial<Readonly<Record<FindingCode, string>>> = {
   licenseMissing: 'validity',
   licenseEnds: 'validity',
@@ -71,7 +71,7 @@ export function attentionTo(facts: Facts, translate: Translate | undefined): Att
     ]
   })
   const rank = ({ level, outage }: Attention) => (outage ? -1 : urgency[level])
-  // What several members say alike is one entry.
+  // The problems that are already listed, so that one which several members report makes only one entry.
   const said = new Set<unknown>()
   return found
     .toSorted((one, other) => rank(one) - rank(other))
@@ -88,7 +88,7 @@ export interface Card {
   readonly details: readonly Attention[]
 }
 
-/** One card for each cause, the worst first. */
+/** Groups the findings into one card for each cause, the worst first. */
 export function cardsOf(attention: readonly Attention[]): Card[] {
   const [first, ...others] = attention
   if (first?.code === 'nobodyAnswers') return [{ finding: first, details: others }]
@@ -107,7 +107,7 @@ function inPortuguese(
   return problem === undefined ? wordings['pt-BR'].phrase(reason) : wordings['pt-BR'].problem(problem)
 }
 
-/** No member answers: the last known ones are named. */
+/** Returns the findings for a cluster in which no member answers. They name the last known members. */
 export function attentionToSilence(
   members: readonly { name: string; client: string }[],
   isSlow: boolean,

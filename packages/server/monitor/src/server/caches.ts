@@ -2,12 +2,12 @@ import type { Caller, Rights } from '@tranca/gateway'
 import { ROWS_MAX } from './named-reading.ts'
 
 interface Cache {
-  /** How many rows it holds. */
+  /** Returns how many rows the cache holds. */
   rows(): number
   changed(): void
 }
 
-/** For the caches of all limited callers together. */
+/** The limits on the caches of all callers with limited rights together. */
 const LIMITS = { cachesMax: 256, rowsMax: ROWS_MAX, idleMs: 120_000 }
 
 /** One cache for all callers without limits, and one for each limited credential with its present rights. */
@@ -15,7 +15,7 @@ export class Caches<T extends Cache> {
   readonly shared: T
   readonly #create: (rights: Rights) => T
   readonly #limits: typeof LIMITS
-  /** The least recently used one comes first. */
+  /** The caches of callers with limited rights, the least recently used first. */
   readonly #limited = new Map<string, { readonly cache: T; readonly timer: NodeJS.Timeout }>()
 
   constructor(create: (rights: Rights) => T, limits: Partial<typeof LIMITS> = {}) {
@@ -44,7 +44,10 @@ export class Caches<T extends Cache> {
     for (const { cache } of this.#limited.values()) cache.changed()
   }
 
-  /** The last one stays: each of its lists has a limit of its own. */
+  /**
+   * Drops the least recently used caches that exceed the limits. The newest stays, because each of its lists is
+   * limited.
+   */
   #evict(): void {
     const { cachesMax, rowsMax } = this.#limits
     let rows = 0

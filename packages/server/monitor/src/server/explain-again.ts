@@ -7,7 +7,10 @@ export type ExplainRequest = Omit<RequestOf<'license.explain'>, 'op'>
 export type Explained = ResultOf<'license.explain'>
 export type Ask = (request: ExplainRequest) => Promise<Explained>
 
-/** The request that was refused. The `product` of a denial is only the one that decided, unless it was asked for. */
+/**
+ * Rebuilds the request that was refused. A denial's `product` may be only the one that decided, and not the one
+ * requested.
+ */
 export function requestOf(denial: Denial): ExplainRequest {
   const { module, feature, product, user, company, host, units, installation, session, owner, priority } =
     denial
@@ -24,7 +27,7 @@ export function requestOf(denial: Denial): ExplainRequest {
   }
 }
 
-/** The answer that a request would get now. If its session has ended, a new session asks. */
+/** Returns the answer that a request would get now. If its session has ended, it is explained as for a new session. */
 export async function explainAgain(ask: Ask, request: ExplainRequest): Promise<Explained> {
   try {
     return await ask(request)

@@ -4,7 +4,7 @@ import { type LeaderChange, leaderChanges } from './recent.ts'
 
 /** Use over time, by hour, the oldest first. All lists of numbers have one for each hour. */
 export interface UseHistory {
-  /** Begin of each hour, epoch milliseconds. */
+  /** The start of each hour, in epoch milliseconds. */
   readonly hours: readonly number[]
   /** The products that were asked for, or those with the highest peaks. */
   readonly lines: readonly {
@@ -13,15 +13,15 @@ export interface UseHistory {
     readonly peak: readonly number[]
     readonly average: readonly number[]
   }[]
-  /** Of the product, if exactly one was asked for. Else over all products. */
+  /** The units in each hour: of the requested product if there is exactly one, and otherwise of all products. */
   readonly units: readonly number[]
   readonly connections: readonly number[]
-  /** Absent for one product: the usage log counts users only over all products. */
+  /** The users in each hour. Absent for a single product, because the usage log counts users only over all products. */
   readonly users?: readonly number[]
   readonly refused: readonly number[]
   /** All products that can be asked for. */
   readonly products: readonly { readonly product: number; readonly name: string }[]
-  /** In these hours, the latest first. */
+  /** The leader changes in these hours, the latest first. */
   readonly leaders: readonly LeaderChange[]
 }
 
@@ -73,10 +73,14 @@ export class HistoryReader {
     this.#readings = readings
   }
 
-  /** @param wanted products; empty: those with the highest peaks */
+  /**
+   * Reads the use of the last hours.
+   *
+   * @param wanted the products to show; if empty, those with the highest peaks
+   */
   async read(admin: Admin, hours: number, wanted: readonly number[]): Promise<UseHistory> {
     const { value } = await this.#readings.licenses.get(admin)
-    // A metric counts something else than units, and would make them look flat.
+    // On-demand products are left out unless requested, because their large metrics would flatten the other curves.
     const known = new Map(
       value.products
         .filter(({ nature }) => nature !== 'enabling' && (nature !== 'onDemand' || wanted.length > 0))
@@ -117,7 +121,7 @@ export class HistoryReader {
     }
   }
 
-  /** In which hour since `fromMs` each product had its peak: the begin of that hour. */
+  /** Returns, for each product, the start of the hour in which it had its peak since `fromMs`. */
   async peakHours(admin: Admin, fromMs: number): Promise<ReadonlyMap<number, number>> {
     const last = Math.floor(Date.now() / hourMs) * hourMs
     const best = new Map<number, { readonly peak: number; readonly atMs: number }>()
@@ -134,7 +138,7 @@ export class HistoryReader {
     const known = this.#hours.get(atMs)
     if (known !== undefined) return known
     const ask = (by: 'product' | 'hour' | 'user') => allUsage(admin, atMs, atMs + hourMs, by)
-    // A tenant gets only the hours of the peaks from here, and may not read the use by user.
+    // A tenant may not read the use by user, and needs only the hours of the peaks.
     const [products, [total], users] = await Promise.all([
       ask('product'),
       ask('hour'),
@@ -152,7 +156,7 @@ export class HistoryReader {
       users: users.length,
       refused: total?.denied ?? 0,
     }
-    // The ledger's clock may be behind this one.
+    // An hour is cached only after another one has passed, because the ledger's clock may be behind this machine's.
     if (atMs < lastMs - hourMs) this.#hours.set(atMs, hour)
     return hour
   }

@@ -1,10 +1,10 @@
 import { InvalidRequestError, RefusedError, type Session } from '@tranca/client'
 
-/** More than the largest contract has users of one named product. */
+/** The limit on the users of one import. It is more than the largest contract has of one named product. */
 export const importMax = 5_000
 const atOnce = 100
 
-/** Those who got no unit, and the code of the refusal. */
+/** The result of an import: the users who got no unit, each with the code of the refusal. */
 export interface Imported {
   readonly refused: readonly { readonly user: string; readonly code: string }[]
 }

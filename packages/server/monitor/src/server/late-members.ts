@@ -3,11 +3,15 @@ import type { NodeReport } from '@tranca/client'
 /** A member that is busy answers late. Only after this time it counts as silent. */
 export const graceMs = 4_000
 
-/** Replaces a missing answer by the last one, for a moment: a page that cries wolf is not believed. */
+/** Briefly replaces a member's missing answer with its last one, so that a busy member causes no false alarm. */
 export class LateMembers {
   readonly #last = new Map<string, { readonly report: NodeReport; readonly atMs: number }>()
 
-  /** @param nowMs of a clock that only grows */
+  /**
+   * Returns the reports, with late ones replaced.
+   *
+   * @param nowMs the time of a monotonic clock
+   */
   fill(reports: readonly NodeReport[], nowMs: number): readonly NodeReport[] {
     const here = new Set<number>()
     for (const report of reports) {
@@ -17,7 +21,7 @@ export class LateMembers {
     }
     for (const [address, { atMs }] of this.#last) if (nowMs - atMs > graceMs) this.#last.delete(address)
     return reports.map((report) => {
-      // Whoever refuses a connection is not busy, but gone.
+      // Only a timeout is replaced. A member that refuses the connection is gone, not busy.
       if (report.ok || report.error.code !== 'deadline') return report
       const last = this.#last.get(report.address)?.report
       return last?.ok && !here.has(last.status.node) ? last : report
@@ -25,7 +29,7 @@ export class LateMembers {
   }
 }
 
-/** No member has answered, but most of them were only late: nobody has said that the cluster stands still. */
+/** Returns true if no member has answered and most were only late. Such a cluster may still be working. */
 export function areAllLate(reports: readonly NodeReport[]): boolean {
   const late = reports.filter((report) => !report.ok && report.error.code === 'deadline')
   return reports.every(({ ok }) => !ok) && late.length * 2 > reports.length

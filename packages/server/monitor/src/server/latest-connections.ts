@@ -5,8 +5,8 @@ import type { Aged } from './reading.ts'
 import type { Readings } from './readings.ts'
 
 /**
- * The page that everybody sees first: the latest connections, without a filter. It needs one request of the cluster, also
- * if there are ten thousand of them. Undefined: the page needs the whole list.
+ * Returns a page of the latest connections without a filter. This needs one request to the cluster, even with ten
+ * thousand connections. Returns undefined if the page needs the whole list.
  */
 export async function latestConnections(
   readings: Readings,
@@ -15,7 +15,7 @@ export async function latestConnections(
 ): Promise<Aged<Page<Connection>> | undefined> {
   const { sort, find, filters, page, size, keep } = asked
   if (sort !== connections.sort || find !== '' || filters.size > 0) return undefined
-  // The sums of the products count the connections of all namespaces.
+  // A tenant cannot use this shortcut, because the products' totals count the connections of all namespaces.
   if (readings.isTenant) return undefined
   const [latest, licenses, key] = await Promise.all([
     readings.latestGrants.get(admin),
@@ -31,7 +31,7 @@ export async function latestConnections(
   }
   const total = counts.inUse + counts.waived + counts.query
   const oldest = grants.at(-1)?.grant ?? 0
-  // Both were read at about the same time, not at once.
+  // The totals and the grants were read at slightly different times, so there may be more grants than the total.
   const isWhole = total <= grants.length
   const isHere = [...keep].every((id) => Number(id) >= oldest)
   if (!isWhole && (page * size > grants.length || !isHere)) return undefined

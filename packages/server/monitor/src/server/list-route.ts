@@ -26,14 +26,14 @@ import type { Sheet, SheetWords } from './sheets.ts'
 /** What a list is asked for, besides filters, sort and page. */
 export interface Wish<Choice extends string> {
   readonly language: Language
-  /** The filter of this name; '' without one. */
+  /** The value of the filter `namespace`, or empty without that filter. */
   readonly namespace: string
-  /** The filter of this name; '' without one. */
+  /** The value of the filter `product`, or empty without that filter. */
   readonly product: string
   readonly choices: Readonly<Record<Choice, string>>
   /** `from` and `to` of the address, for a list that has a range. */
   readonly range: { readonly fromMs?: number | undefined; readonly toMs?: number | undefined }
-  /** IANA name. */
+  /** The reader's time zone, as an IANA name. */
   readonly zone: string
 }
 
@@ -42,7 +42,7 @@ export interface List<Row, Choice extends string> {
   readonly scope: NonNullable<ExtraRoute['scope']>
   readonly listing: Listing<Row>
   readonly read: (admin: Admin, wish: Wish<Choice>) => Promise<Aged<readonly Row[]>>
-  /** A page that needs much less than the whole list. Undefined: this one does not. */
+  /** A shortcut that returns one page without reading the whole list, or undefined if that page needs the whole list. */
   readonly quick?: (admin: Admin, asked: Asked) => Promise<Aged<Page<Row>> | undefined>
   /** Adds to the rows of one page what would cost too much for the whole list. It keeps their order. */
   readonly detail?: (admin: Admin, rows: readonly Row[]) => Promise<readonly Row[]>
@@ -55,10 +55,14 @@ export interface List<Row, Choice extends string> {
   readonly fileName?: string
 }
 
-/** An export of older rows reads them again. A page of older rows says how old they are. */
+/** The age of rows above which an export reads them again, and a page says how old they are. */
 const ageMaxMs = 15_000
 
-/** @param renew lets the next reading of each list ask the cluster */
+/**
+ * Returns the function that makes the route of a list.
+ *
+ * @param renew makes the next reading of each list ask the cluster
+ */
 export function listRoutes(renew: () => void) {
   return <Row, Choice extends string = never>(list: List<Row, Choice>) =>
     withPageProblems(listRoute(list, renew))
@@ -136,7 +140,7 @@ async function withDetail<Row>(
   return all
 }
 
-/** Milliseconds since 1970. */
+/** Parses a time that is given in milliseconds since 1970. */
 function timeOf(field: string, text = ''): number | undefined {
   if (!/^\d{0,15}$/.test(text)) throw wrongField(field, text.slice(0, 48), expect('wholeNumber'))
   return text === '' ? undefined : Number(text)
@@ -147,7 +151,11 @@ function ageOf({ atMs }: Aged<unknown>): { readonly atMs: number; readonly ageMs
   return ageMs > ageMaxMs ? { atMs, ageMs } : { atMs }
 }
 
-/** A file does not show its age. @throws TrancaError `deadline` */
+/**
+ * Returns fresh rows for an export, because a file cannot show how old its rows are.
+ *
+ * @throws TrancaError `deadline`
+ */
 async function current<T>(found: Aged<T>, again: () => Promise<Aged<T>>): Promise<T> {
   if (ageOf(found).ageMs === undefined) return found.value
   const renewed = await again()

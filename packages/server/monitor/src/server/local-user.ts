@@ -3,11 +3,11 @@ import { setTimeout as pause } from 'node:timers/promises'
 import { type Admin, type RequestOf, type ResultOf, TrancaError } from '@tranca/client'
 import type { Person } from '@tranca/gateway'
 
-/** An ordinary election is over by then. */
+/** How long a sign-in waits for a leader. An ordinary election is over within this time. */
 const LEADER_WAIT_MS = 2_000
 
 export interface LocalUser {
-  /** Empty: there is no such user. */
+  /** The hash of the user's password, or empty if there is no such user. */
   readonly hash: string
   readonly person: Person
 }
@@ -18,7 +18,7 @@ interface Reader {
 
 export const markOf = (hash: string): string => createHash('sha256').update(hash).digest('base64')
 
-/** The user as the leader knows them. */
+/** Reads a local user from the leader. */
 export async function readUser(admin: Reader, name: string): Promise<LocalUser> {
   const { role, password } = await admin.request({ op: 'user.password', name })
   return { hash: password, person: { who: { name, role }, mark: markOf(password) } }
@@ -40,7 +40,7 @@ export async function readUserOrCopy(
   return Promise.race([confirmed, copied()]).finally(() => done.abort())
 }
 
-/** From the newest copy that can be reached. Undefined: a member leads, or none can answer. */
+/** Reads a local user from the newest reachable copy of the ledger. Undefined if a member leads, or none can answer. */
 async function readCopy(admin: Admin, name: string): Promise<LocalUser | undefined> {
   const members = (await admin.statusOfAll()).flatMap((report) => (report.ok ? [report] : []))
   const [newest] = members.toSorted((one, other) => other.status.applied - one.status.applied)

@@ -4,14 +4,17 @@ import { HttpError } from '@tranca/http'
 import { PageProblem, say } from './numbers/problems.ts'
 import { type Aged, Reading, rowsOf } from './reading.ts'
 
-/** The monitor may share its heap with a member. A row takes about 1 kB, and several lists are held, some of them twice. */
+/**
+ * The limit on the rows of one list. The monitor may share its heap with a member, a row takes about 1 kB, and several
+ * lists are held, some of them twice.
+ */
 export const ROWS_MAX = Math.min(
   250_000,
   1_000 * Math.floor(getHeapStatistics().heap_size_limit / 16_384_000),
 )
-/** A list that was too long is not tried again for this time. */
+/** How long a list that had too many rows is not read again. */
 const TOO_LONG_MS = 300_000
-/** Single namespaces whose rows are kept. */
+/** The limit on the single namespaces whose rows are cached. */
 const NAMESPACES_MAX = 4
 
 /** Lists of full length that may be read at the same time. The page of locks reads two. */
@@ -30,12 +33,15 @@ interface Options {
 
 class TooManyRows extends Error {}
 
-/** A list of what has names. It has all namespaces while their rows are few enough, and else the one that is asked for. */
+/**
+ * A cached list of named things, such as locks. It holds all namespaces if their rows are few enough, and otherwise
+ * only the requested one.
+ */
 export class NamedReading<T> {
   readonly #read: (admin: Admin) => Promise<T>
   readonly #options: Options
   readonly #all: Bounded<T>
-  /** The one that was not asked for the longest time comes first. */
+  /** The readings of single namespaces, the least recently used first. */
   readonly #single = new Map<string, Bounded<T>>()
 
   constructor(read: (admin: Admin) => Promise<T>, options: Options) {
@@ -98,7 +104,7 @@ class Bounded<T> {
     return this.#reading.rows
   }
 
-  /** Undefined: there are too many rows. */
+  /** Returns the reading, or undefined if it has too many rows. */
   async get(admin: Admin): Promise<Aged<T> | undefined> {
     if (performance.now() < this.#tooLongUntilMs) return undefined
     const found = await this.#reading.get(admin)
@@ -108,7 +114,7 @@ class Bounded<T> {
 
 type Ask = (request: { readonly op: string }, options?: object) => Promise<object>
 
-/** The readers of lists use nothing of an `Admin` but `request`. */
+/** Makes an `Admin` of one function. That is enough, because the readers of lists call only `request`. */
 const withRequest = (request: Ask) => ({ request }) as unknown as Admin
 
 async function readCounted<T>(
@@ -122,7 +128,7 @@ async function readCounted<T>(
   let hasEnded = false
   const counting = withRequest(async (request, options) => {
     const answer: object = await admin.request(request as never, options)
-    // Another request of this list has failed.
+    // This request stops too if another request for the same list has already failed.
     if (hasEnded) throw new TooManyRows()
     for (const { length } of Object.values(answer).filter(Array.isArray)) {
       rows += length

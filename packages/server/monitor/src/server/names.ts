@@ -5,7 +5,8 @@ import { rowId } from './row-id.ts'
 
 export { type Gap, namespacesOf }
 
-// What has a name in a namespace. Pages show all namespaces together, and each list is read to its end.
+// Reads the things that have a name in a namespace, such as locks and counters. Pages show all namespaces together, so
+// each list is read to its end.
 
 /** Something that is held: a lock, a code, or permits of a semaphore. */
 export interface Holding {
@@ -13,13 +14,13 @@ export interface Holding {
   readonly kind: 'lock' | 'code' | 'semaphore'
   readonly namespace: string
   readonly name: string
-  /** `exclusive`, `shared`; of a semaphore: how many of its permits are taken. */
+  /** For a lock, `exclusive` or `shared`. For a semaphore, how many of its permits are taken. */
   readonly mode: string
-  /** The first ones. */
+  /** The first few holders. */
   readonly holders: readonly Holder[]
   readonly holderCount: number
   readonly queued: number
-  /** The first ones of the queue. Only the rows of a page have them. */
+  /** The first few waiters of the queue. They are read only for the rows of the shown page. */
   readonly waiters?: ResultOf<'lock.get'>['queue']
 }
 
@@ -72,7 +73,7 @@ export type ShownCounter = Counter & { readonly reconciled?: Reconciliation | un
 export type Doubt = ResultOf<'sequence.inDoubt'>['numbers'][number] & { readonly namespace: string }
 
 interface Named {
-  /** Of the row. */
+  /** The id of the row. */
   readonly id: string
   readonly namespace: string
 }
@@ -141,7 +142,7 @@ export async function allHoldings(admin: Admin): Promise<readonly Holding[]> {
   return withAllHolders(admin, rows)
 }
 
-/** The locks that somebody waits for. Undefined: the leader does not know this filter. */
+/** Returns the locks that have waiters, or undefined if the leader does not know this filter. */
 export async function queuedLocks(admin: Admin): Promise<readonly Holding[] | undefined> {
   const rows: Holding[] = []
   for (const namespace of await namespacesOf(admin)) {
@@ -155,7 +156,7 @@ export async function queuedLocks(admin: Admin): Promise<readonly Holding[] | un
 
 function counterRow(namespace: string, counter: ResultOf<'sequence.list'>['sequences'][number]): Counter {
   const { company, branch, period } = counter.scope
-  // Rows with the same name are in the order of their ids.
+  // The id begins with company, branch and period, because rows with the same name are sorted by id.
   const order = encodeURIComponent(`${company} ${branch} ${period} `)
   return {
     ...counter,
@@ -202,7 +203,7 @@ export function withReconciliations(
   })
 }
 
-/** Locks whose holders are asked for together. */
+/** How many locks have their holders read at the same time. */
 const readsAtOnce = 16
 
 /** The gap records and the stranded numbers of the counters that have some. */

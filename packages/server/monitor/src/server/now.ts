@@ -30,7 +30,7 @@ import type { Aged, Reading } from './reading.ts'
 import type { Product, Readings } from './readings.ts'
 import type { Shortages } from './shortages.ts'
 
-/** A reading that waits for a leader must not keep the verdict from the page. */
+/** How long an update waits for a reading while no member leads. A longer wait would delay the verdict. */
 const UNLED_WAIT_MS = 500
 
 export interface Member {
@@ -40,15 +40,15 @@ export interface Member {
   readonly peer: string
   readonly isVoter: boolean
   readonly drained: boolean
-  /** Empty: it has none. */
+  /** The member's place, or empty if it has none. */
   readonly place: string
   readonly isWitness: boolean
   readonly isPreferred: boolean
-  /** Undefined: nobody asked answered for it. */
+  /** True if the member has answered, or another member reports it as alive. */
   readonly isAlive: boolean
-  /** Its answer was late, and nobody says that it is gone. */
+  /** True if the member's answer was late, and no other member reports it as gone. */
   readonly isSlow: boolean
-  /** Its vote counts now: it is there, has the data, and its disk finishes writes. */
+  /** True if the member's vote counts now: it runs, has the data, and its disk finishes writes. */
   readonly isWorking: boolean
   readonly mayTakeOver: boolean
   readonly state: string
@@ -82,7 +82,7 @@ export interface Now extends Assessment {
   readonly isSlow: boolean
   /** How long no member has known a leader. */
   readonly withoutLeaderMs: number
-  /** Clients have not given up their sessions for lack of a leader. */
+  /** True while the cluster has not lacked a leader for so long that clients give up their sessions. */
   readonly sessionsMayLive: boolean
   readonly members: readonly Member[]
   readonly places: readonly MemberGroup[]
@@ -94,7 +94,7 @@ export interface Now extends Assessment {
     | undefined
   readonly validity: Awaited<ReturnType<Readings['licenses']['get']>>['value']['validity'] | undefined
   readonly figures: Figures | undefined
-  /** Who cannot work. Undefined: not known. */
+  /** The people who cannot work for lack of a license, or undefined if that is not known. */
   readonly shortages: Shortages | undefined
   /** True if the policy keeps no refusals, so that nobody knows who was refused. */
   readonly keepsNoRefusals: boolean
@@ -108,7 +108,7 @@ export interface Now extends Assessment {
   readonly alarms: AlarmOutline | undefined
 }
 
-/** What each page hears every second. */
+/** The update that each open page receives every second. */
 export interface PageUpdate extends Now {
   /** The build of the pages that this server has: an open tab may have another one. */
   readonly pages: string
@@ -121,7 +121,7 @@ export interface Figures {
   readonly connections: number
   readonly queued: number
   readonly peak: number
-  /** Begin of the hour of the peak. */
+  /** The start of the hour in which the peak occurred. */
   readonly peakHourMs: number
   /** The product of production that has the largest part of its units in use. */
   readonly fullest: Pick<Product, 'product' | 'name' | 'used' | 'total'> | undefined
@@ -130,14 +130,14 @@ export interface Figures {
   readonly refusedBy?: Readonly<Record<string, number>>
 }
 
-/** Follows how long there has been no leader: between two looks, the first one counts. */
+/** Builds the state that the pages show, and tracks how long the cluster has had no leader. */
 export class Watch {
   readonly #readings: Readings
   readonly #translate: Translate | undefined
-  /** Since when, on a clock that only grows, and in which term. */
+  /** The moment, on a monotonic clock, and the term in which the cluster was first seen without a leader. */
   #lost: { readonly sinceMs: number; readonly term: number } | undefined
   #leader: string | undefined
-  /** While nobody answers, the pages still say who the members are. */
+  /** The last known facts about the cluster. The pages show them while no member answers. */
   #known: Pick<Now, 'cluster' | 'term' | 'members' | 'votesNeeded' | 'needsHardlock'> = {
     cluster: '',
     term: 0,
@@ -203,14 +203,15 @@ export class Watch {
       this.#leader = members.find(({ id }) => id === facts?.best.leader?.node)?.name
     const nowMs = performance.now()
     if (leading !== undefined || isSlow) this.#lost = undefined
-    // Perhaps nobody looked while the next member led: a later term is another outage.
+    // A later term starts a new outage, because another member may have led while no page was open.
     else if (this.#lost === undefined || term > this.#lost.term) this.#lost = { sinceMs: nowMs, term }
-    // Without a leader, the page says that its figures are the last known ones.
+    // Outdated figures are shown only while there is no leader, when the page marks them as the last known ones.
     const known = <T>(aged: Aged<T> | undefined) =>
       aged?.isOutdated && this.#lost === undefined ? undefined : aged?.value
     const counted = known(licenses)?.products
     const keepsNoRefusals = today?.value.keepsNothing === true
-    // They are read at different times, and "nobody was refused" must not stand beside refused people.
+    // The count of refusals may be older than the shortages. "Nobody was refused" must not be shown beside refused
+    // people.
     const isBehind = refused?.value.refused === 0 && (known(shortages)?.people ?? 0) > 0
     const answers = new Map(
       read.filter(({ reading }) => !reading.isDeniedTo(admin)).map(({ aged, name }) => [name, known(aged)]),
@@ -220,7 +221,7 @@ export class Watch {
     const attention =
       shown === undefined ? attentionToSilence(members, isSlow) : attentionTo(shown, this.#translate)
     const { verdict, worstFinding } = assess(shown)
-    // The members also know the time in which nobody looked at a page.
+    // The members' own figure counts too, because they also know the time in which no page was open.
     const withoutLeaderMs =
       this.#lost === undefined
         ? 0
@@ -267,7 +268,7 @@ function membersOf(
     ...member,
     alive: own.has(member.id) || member.alive || slow.includes(member.id),
   }))
-  // A leader knows whom it reaches. Without one, all that are there count.
+  // A leader knows which members it reaches. Without a leader, all members that are alive count.
   const voters = votersOf(view.role === 'leader' ? view : { ...view, members })
   return members
     .map((member) => {
@@ -305,7 +306,9 @@ function membersOf(
     .toSorted((a, b) => a.id - b.id)
 }
 
-/** Products that count people or machines: an enabled feature has no units, and a metric counts something else. */
+/**
+ * Sums up the products that count people or machines. Enabling products have no units, and metrics count other things.
+ */
 function figuresOf(
   all: readonly Product[],
   today: Awaited<ReturnType<Readings['today']['get']>>['value'] | undefined,

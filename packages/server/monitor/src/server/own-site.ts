@@ -1,9 +1,9 @@
 import type { ExtraRoute } from '@tranca/gateway'
 import type { Readings } from './readings.ts'
 
-/** What this cluster has from its center. */
+/** The units that this cluster, as a site, has from its center. */
 export interface OwnSite {
-  /** Empty: this cluster is no site. */
+  /** The name of the site, or empty if this cluster is no site. */
   readonly site: string
   readonly products: readonly {
     readonly product: number

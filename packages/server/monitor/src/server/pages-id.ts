@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto'
 import { readFileSync } from 'node:fs'
 
-/** Tells one build of the pages from another. Empty: they were not built. */
+/** Returns an id that differs between builds of the pages, or an empty text if they were not built. */
 export function pagesId(): string {
   try {
     const script = readFileSync(new URL('../../pages/main.js', import.meta.url))

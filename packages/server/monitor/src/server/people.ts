@@ -39,7 +39,7 @@ export function checkPasswordSize(field: string, { length }: string): void {
   if (length < min || length > max) throw wrongField(field, `${length}`, expect('length', { min, max }))
 }
 
-/** The user's person, if the password is right. An unknown user takes the same time. */
+/** Returns the user's person if the password is right. The check takes the same time for an unknown user. */
 export async function checkPassword(
   { hash, person }: LocalUser,
   password: string,

@@ -3,18 +3,18 @@ import type { ExtraRoute } from '@tranca/gateway'
 import { type PreviewLine, previewLines, whyNoPreview } from '@tranca/messages'
 import { wordings } from './wordings.ts'
 
-/** Rules, the share of a site, or the text of a key file. */
+/** The change to preview: new rules, the share of a site, or the text of a key file. */
 export type PreviewRequest = Omit<RequestOf<'license.preview'>, 'op'> & { readonly file?: string }
 
 export interface PreviewAnswer {
   readonly lines: readonly PreviewLine[]
-  /** What a key changes. */
+  /** The changes that the previewed license key would make. */
   readonly key?: ResultOf<'key.install'>
-  /** The serial of the key with which it was compared. */
+  /** The serial of the installed key with which the previewed one was compared. */
   readonly replaces?: number
 }
 
-/** Whom a change would shut out, in the words of the command line. The client checks the fields, and the nodes the rights. */
+/** The route that says, in the words of the command line, which users a change would shut out. */
 export const previewRoute: ExtraRoute = {
   method: 'POST',
   path: '/v1/monitor/preview',

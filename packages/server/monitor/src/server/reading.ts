@@ -4,18 +4,20 @@ import type { Admin } from '@tranca/client'
 export interface Aged<T> {
   readonly value: T
   readonly atMs: number
-  /** A newer one is long overdue: the cluster fails to answer, or answers slowly. */
+  /** True if a newer value is long overdue, because the cluster answers slowly or not at all. */
   readonly isOutdated?: true
 }
 
 const freshMs = 1_000
-/** The cluster is busy with readings of one kind for at most a tenth of the time. */
+/**
+ * A reading rests for this many times its duration, so that it keeps the cluster busy for at most a tenth of the time.
+ */
 const restFactor = 10
-/** Without a leader an answer takes long: after this time the last one is shown, with its age. */
+/** How long a caller waits for a new value before it gets the last one, with its age. */
 const patienceMs = 1_500
-/** A reading that should have been renewed for this time is outdated. */
+/** How long a reading may be overdue before it counts as outdated. */
 const overdueMs = 10_000
-/** For so long after a change, people wait for an answer that shows it. */
+/** The time after a change during which callers wait for a value that shows the change. */
 const changeMs = 10_000
 
 /** A caller that was denied a reading does not ask for it again for this time: the audit trail records each refusal. */
@@ -31,16 +33,17 @@ export class Reading<T> {
   #last: Aged<T> | undefined
   #running: Promise<Aged<T>> | undefined
   #restUntilMs = 0
-  /** How long the last one took. */
+  /** How long the last reading took. */
   #tookMs = 0
-  /** Changes that somebody who looks has made, and how many of them the last one shows. */
+  /**
+   * The count of changes that people have made through the pages. A reading is current if it began after the last of
+   * them.
+   */
   #changes = 0
   #shown = 0
   #changedMs = Number.NEGATIVE_INFINITY
 
-  /**
-   * @param options `nowMs`: a clock that only grows; `restFactor`: times the work, until it is read again
-   */
+  /** @param options `nowMs` is a monotonic clock. The rest between readings is `restFactor` times their duration. */
   constructor(
     read: (admin: Admin) => Promise<T>,
     options: {
@@ -60,14 +63,14 @@ export class Reading<T> {
     return this.#last
   }
 
-  /** Somebody who looks has changed something, and must find it at once. */
+  /** Notes that a person has changed something through a page, so that the next answer shows the change. */
   changed(): void {
     this.#changes++
     this.#changedMs = this.#nowMs()
     this.#running = undefined
   }
 
-  /** How many rows it holds, in a list or in the lists of an object. */
+  /** The count of rows in the cached value, which is a list or an object of lists. */
   get rows(): number {
     const value = this.#last?.value ?? []
     const lists = Array.isArray(value) ? [value] : Object.values(value).filter(Array.isArray)
@@ -117,10 +120,10 @@ export class Reading<T> {
   async #readNow(admin: Admin, changes: number): Promise<Aged<T>> {
     const beganMs = this.#nowMs()
     const read = { value: await this.#read(admin), atMs: Date.now() }
-    // It may have missed the last change: another one runs, or will.
+    // A reading that began before the last change is not cached, because it may lack that change.
     if (changes < this.#changes) return read
     const endMs = this.#nowMs()
-    // One that waited for a leader was no work. What is really slow is slow twice.
+    // The shorter of the last two durations counts, because a single slow reading may only have waited for a leader.
     const workMs = Math.min(endMs - beganMs, this.#tookMs)
     this.#tookMs = endMs - beganMs
     this.#restUntilMs = endMs + Math.max(this.#freshMs, workMs * this.#restFactor)

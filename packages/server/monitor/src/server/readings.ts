@@ -29,11 +29,11 @@ export type UsageBy = RequestOf<'license.usage'>['by']
 export type UsagePart = NonNullable<RequestOf<'license.usage'>['part']>
 export type Usage = ResultOf<'license.usage'>['rows'][number]
 
-/** Most of the time, few people were refused a moment ago. */
+/** The size of one page of recent refusals. It is small, because there are usually few. */
 const recentPageSize = 200
 const dayMs = 24 * 3_600_000
 
-/** Each look at the members opens connections, and a limited caller shares its looks with nobody. */
+/** The factor by which callers with limited rights ask the members less often. Each of them opens its own connections. */
 const limitedSlowdown = 3
 const factsFreshMs: Partial<Record<SourceName, number>> = {
   license: 1_000,
@@ -44,7 +44,7 @@ const factsFreshMs: Partial<Record<SourceName, number>> = {
 
 /** Everything that pages show, each read once for all who share this cache. */
 export class Readings {
-  /** Its callers are limited to namespaces, so it reads nothing that is of the whole cluster. */
+  /** True if the callers of this cache are limited to namespaces. It then reads nothing about the whole cluster. */
   readonly isTenant: boolean
   readonly licenses = new Reading((admin) => admin.request({ op: 'license.list' }))
   readonly grants = new Reading((admin) => allGrants(admin))
@@ -55,7 +55,7 @@ export class Readings {
   })
   readonly sessions = new Reading((admin) => allSessions(admin))
   readonly denials = new Reading((admin) => allDenials(admin))
-  /** Who cannot work now. */
+  /** The people who cannot work now for lack of a license. */
   readonly shortages = new Reading(
     async (admin) => {
       const [denials, key, licenses] = await Promise.all([
@@ -72,14 +72,14 @@ export class Readings {
     { freshMs: 2_000 },
   )
   readonly #late = new LateMembers()
-  /** It costs the members next to nothing, and nothing else says that one is gone. */
+  /** The members' status reports. They cost the members almost nothing, and are the only sign that one is gone. */
   readonly nodes: Reading<readonly NodeReport[]>
   /** What the members find out about their machines. */
   readonly machines: Reading<MemberFacts>
   readonly key = new Reading(readKey, { freshMs: 10_000 })
   readonly policy = new Reading((admin) => admin.request({ op: 'policy.get' }), { freshMs: 5_000 })
   readonly holdings
-  /** A long list of locks is read rarely. Its queues are read each second. */
+  /** The locks that have waiters. They are read each second, while a long list of all locks is read rarely. */
   readonly queues
   readonly counters
   readonly gaps
@@ -93,7 +93,7 @@ export class Readings {
     ]),
   )
   readonly history = new Reading(allHistory)
-  /** All lines that are kept, unless many wait for their target. */
+  /** The lines of the history. The limit covers all that are kept, unless many wait to be exported. */
   readonly timeline = new Reading((admin) => readHistory(admin, 4_000))
   readonly named = new Reading(allNamed)
   readonly sites = new Reading(async (admin) =>
@@ -107,12 +107,12 @@ export class Readings {
     )) {
       const { product, installation } = one
       const { metrics } = await admin.request({ op: 'license.metrics', product, installation })
-      // Other installations have the same limit, and mostly no values.
+      // Other installations than production get rows only if they have reports, because their limit is the same.
       if (installation === 'production' || metrics.length > 0) all.push(...metricRows(one, metrics))
     }
     return all as readonly Metric[]
   })
-  /** By `days by part`: use of the last days by product, user, company, or company and product. */
+  /** The use of the last days by product, user, company, or company and product. The key is `days by part`. */
   readonly usage = new ReadingFamily(
     async (admin, key) => {
       const [days, by, part] = key.split(' ') as [string, UsageBy, UsagePart]
@@ -122,7 +122,7 @@ export class Readings {
     },
     { freshMs: 10_000 },
   )
-  /** By number of days: the use of each hour of whole days as the vendor counts them (UTC), and what the vendor has. */
+  /** The hourly use of whole days (UTC), and which days the vendor has received. The key is the number of days. */
   readonly usageDays = new ReadingFamily(
     async (admin, days) => {
       const endMs = startOfDay(Date.now(), 0) + dayMs
@@ -153,7 +153,7 @@ export class Readings {
     { freshMs: 5_000 },
   )
 
-  /** @param inFlight of all limited callers together */
+  /** @param inFlight the count of rows that are being read for all callers with limited rights together */
   constructor({ isLimited, namespaces }: Rights = { isLimited: false }, inFlight?: InFlight) {
     this.isTenant = namespaces !== undefined
     const slowdown = isLimited ? limitedSlowdown : 1
@@ -177,7 +177,7 @@ export class Readings {
     this.doubts = list(1_000, allDoubts)
   }
 
-  /** Somebody who looks has changed something: each of them shows it from now on. */
+  /** Notes that a person has changed something through a page, so that every reading shows the change. */
   changed(): void {
     for (const one of this.#all()) one.changed()
   }
@@ -205,7 +205,7 @@ export class Readings {
 
 /** What the pages need of the key. */
 export interface KeyFacts extends KeyNames {
-  /** Days are those of the contract. */
+  /** The time zone of the contract, in which its days are counted. */
   readonly utcOffsetMinutes: number
 }
 
@@ -229,7 +229,7 @@ function startOfDay(atMs: number, utcOffsetMinutes: number): number {
 const allGrants = async (admin: Admin) => (await collect(admin, { op: 'license.grants' }, 'grants')).rows
 const allSessions = async (admin: Admin) => (await collect(admin, { op: 'session.list' }, 'sessions')).rows
 const allDenials = async (admin: Admin) => (await collect(admin, { op: 'license.denials' }, 'denials')).rows
-/** Far more may wait for their target. */
+/** Reads the latest 1,000 lines of the history. The cluster keeps more only while they wait to be exported. */
 const allHistory = async (admin: Admin) => (await admin.request({ op: 'history.list', limit: 1_000 })).lines
 
 async function denialsSince(admin: Admin, fromMs: number) {
@@ -247,7 +247,7 @@ async function allNamed(admin: Admin) {
   return rows.map((one) => ({ ...one, id: rowId(one.product, one.installation, one.user) }))
 }
 
-/** The use that the contract counts. */
+/** Reads the license use that counts against the contract. */
 export async function allUsage(
   admin: Admin,
   fromMs: number,
@@ -261,11 +261,11 @@ export interface PartUsage {
   readonly rows: readonly Usage[]
   /** True if the policy says to keep neither use nor refusals. */
   readonly keepsNothing: boolean
-  /** Whether a grant or a pool belongs to this part. */
+  /** Returns true if a grant or a pool belongs to this part of the use: the counted one, or homologation. */
   readonly covers: (one: Pick<Product, 'installation'>) => boolean
 }
 
-/** In these rows `denied` counts people, not attempts. */
+/** Reads the use of one part. In its rows, `denied` counts people, not attempts. */
 async function usageOfPart(
   admin: Admin,
   query: { fromMs: number; toMs: number; by: UsageBy; part: UsagePart },

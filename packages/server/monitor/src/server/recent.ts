@@ -6,14 +6,14 @@ import type { Readings } from './readings.ts'
 /** Use of the last minutes, the oldest first, for a curve that moves while people look at it. */
 export interface RecentUse {
   readonly times: readonly number[]
-  /** Null: nobody led. */
+  /** The units in use at each sample, or null where the cluster had no leader. */
   readonly units: readonly (number | null)[]
   readonly connections: readonly (number | null)[]
   readonly leaders: readonly LeaderChange[]
   readonly load: Load
 }
 
-/** A member began to lead. */
+/** The moment at which a member began to lead. */
 export interface LeaderChange {
   readonly atMs: number
   readonly name: string
@@ -41,7 +41,7 @@ export class Recent {
   note({ atMs, leader, isSlow, figures }: Now): void {
     const last = this.#samples.at(-1)?.[0] ?? 0
     if (figures === undefined || Math.abs(atMs - last) < everyMs) return
-    // Also if somebody has set the clock back: nothing would be noted until that time.
+    // The samples also start over if the clock was set back. Otherwise none would be added until it had caught up.
     if (atMs < last || atMs - last > holeMs) this.#samples = []
     const isKnown = leader !== undefined && !isSlow
     this.#samples.push([atMs, isKnown ? figures.used : null, isKnown ? figures.connections : null])
@@ -66,7 +66,7 @@ export class Recent {
   }
 }
 
-/** The latest first. */
+/** Returns the changes of the leader, the latest first. */
 export async function leaderChanges(
   admin: Admin,
   readings: Readings,

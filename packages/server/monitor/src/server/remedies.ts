@@ -65,7 +65,7 @@ const activeMs = ({ renewedMs, sinceMs }: Connection): number => renewedMs ?? si
 
 /** A unit is as active as the most active connection that shares it. */
 function idleHolders(connections: readonly Connection[], pools: readonly Product[]): readonly Connection[] {
-  // A named unit stays with its user after a release, and a lease is that of a whole server.
+  // Only releases that free a unit count. A named unit stays with its user, and a lease belongs to a whole server.
   const freed = new Map(
     pools
       .filter(({ nature }) => nature !== 'named')
@@ -83,7 +83,7 @@ function idleHolders(connections: readonly Connection[], pools: readonly Product
   return [...units.values()].toSorted((a, b) => activeMs(a) - activeMs(b)).slice(0, holdersMax)
 }
 
-/** A site gives back by itself what is above its minimum. */
+/** Returns the idle units that sites keep as their minimum. A site gives back any others by itself. */
 function idleAtSites(shares: readonly SiteShare[], products: ReadonlySet<number>): Remedies['sites'] {
   return shares.flatMap(({ site, product = 0, name = '', min = 0, max = 0, lent = 0, used = 0 }) => {
     const idle = Math.min(min, lent) - used

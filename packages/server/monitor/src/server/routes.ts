@@ -51,7 +51,7 @@ const beatMs = 1_000
 /** How far back the monitor's first page lists incidents: 24 hours. */
 const recentMs = 86_400_000
 const streamMs = 60_000
-/** Bytes of a question by somebody who has not signed in. */
+/** The size limit of a request from somebody who has not signed in. */
 const askSizeMax = 1_024
 /** Days of use that a page can show. */
 const periods = ['1', '7', '30', '90'] as const
@@ -60,9 +60,9 @@ const parts = ['counted', 'homologation']
 export interface MonitorOptions {
   /** The vendor's service, as the configuration names it. Default: the one of the activation. */
   readonly vendorUrl?: string | undefined
-  /** Default: the fields of the line as they are. */
+  /** Describes a line of the history. By default, the line's fields are shown as they are. */
   readonly tellHistory?: TellHistory
-  /** Default: what members say stays in English. */
+  /** Translates the sentences of members. By default, they stay in English. */
   readonly translate?: Translate
   /** Whether the cluster reports its use to the vendor, as the configuration says. Default: as the terms say. */
   readonly sendsUsage?: boolean | undefined
@@ -128,7 +128,7 @@ function cacheOf(readings: Readings, options: MonitorOptions) {
   return { readings, watch, recent, routes, changed, rows: () => readings.rows }
 }
 
-/** Sums, and lists that are sorted, filtered and cut into pages. */
+/** Returns the routes of the monitor: totals, and lists that are sorted, filtered and cut into pages. */
 function monitorRoutes(caches: Caches<ReturnType<typeof cacheOf>>): readonly ExtraRoute[] {
   const tickets = new Tickets(caches.shared.readings)
   const pages = pagesId()
@@ -148,7 +148,8 @@ function monitorRoutes(caches: Caches<ReturnType<typeof cacheOf>>): readonly Ext
       scope: 'namespace',
       answer: async ({ response, signal }, caller) => {
         response.writeHead(200, { 'content-type': 'text/event-stream', 'cache-control': 'no-store' })
-        // The browser opens it again at once, and is asked who it is: people who were removed see nothing more.
+        // The browser reopens an ended stream at once. It is authenticated again then, so a removed person sees nothing
+        // more.
         response.write('retry: 100\n\n')
         const endMs = performance.now() + streamMs
         while (!signal.aborted && performance.now() < endMs) {

@@ -14,13 +14,13 @@ interface RuleHits {
 
 export interface RuleOrigins {
   readonly version: number
-  /** One for each rule of this version, in its order. */
+  /** The origin and hits of each rule of this version, in the order of the rules. */
   readonly origins: readonly (RuleOrigin & RuleHits)[]
 }
 
 /** Since when each rule is in force, and who made it, as far as versions are kept. */
 export class RuleHistory {
-  /** A version never changes. */
+  /** The rules of each version. They can be cached, because a version never changes. */
   readonly #rules = new Map<number, Rules>()
 
   async read(admin: Admin, denials: readonly Denial[]): Promise<RuleOrigins> {

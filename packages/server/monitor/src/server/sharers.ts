@@ -6,7 +6,7 @@ import type { Readings } from './readings.ts'
 
 /** The connections that end when the unit of one grant is released, including its own. */
 export interface Sharers {
-  /** The first ones. */
+  /** The first few of these connections. */
   readonly shown: readonly Connection[]
   /** The field `seen` of `license.forceRelease`. */
   readonly seen: { readonly grants: number; readonly latest: number }

@@ -30,13 +30,13 @@ export interface SheetWords {
   readonly format: Format
 }
 
-/** Pages show a time of 0 as absent. */
+/** Returns an export column for a time. A time of 0 is left empty, as on the pages. */
 const time = <Row>(of: (row: Row) => number | undefined): Column<Row> => ({
   of: (row) => of(row) || undefined,
   kind: 'time',
 })
 
-/** Spreadsheets do not read the space that a page has before the sign. */
+/** Formats a percentage without a space before the sign, which spreadsheets could not read. */
 const percent = (part: number, total: number): string =>
   total > 0 ? `${Math.floor((part / total) * 100)}%` : ''
 

@@ -8,17 +8,17 @@ import type { Denial, KeyNames, Product } from './views.ts'
 /** People who cannot work for one cause: in one module, or in all those that lack the same products. */
 export interface Shortage extends Supply {
   readonly id: string
-  /** The first of `modules`, as one text. */
+  /** The names of the first few `modules`, as one text. */
   readonly what: string
-  /** Each is a module, else a feature or a product; those with the most people first. */
+  /** The refused modules, features or products, those with the most people first. */
   readonly modules: readonly { readonly what: string; readonly people: number }[]
   readonly installation: Denial['installation']
-  /** The cause now: it may be another one than that of the refusal. */
+  /** The cause for which the request would be refused now. It may differ from that of the original refusal. */
   readonly cause: string
   readonly people: number
   /** Some of the people, the latest first. */
   readonly names: readonly string[]
-  /** The products of the list that have too few units; a unit of any of them helps. */
+  /** The products that can serve the request and have too few units. A unit of any of them helps. */
   readonly products: readonly number[]
   /** The latest request. */
   readonly request: ExplainRequest
@@ -29,22 +29,27 @@ export interface WantedUnits extends Pick<Shortage, 'installation' | 'products'>
   readonly product: number
   readonly name: string
   readonly units: number
-  /** Where people are refused. If there are more than six, the last entry counts the rest: `+3`. */
+  /** The modules in which people are refused. If there are more than six, the last entry counts the rest: `+3`. */
   readonly modules: readonly string[]
 }
 
 export type Undistributed = NonNullable<ResultOf<'license.validity'>['undistributed']>
 
 export interface Shortages {
-  /** Each person counts once, in however many modules they were refused. */
+  /** The count of refused people. Each counts once, even if refused in several modules. */
   readonly people: number
-  /** The largest ones, with the most people first. */
+  /** The largest shortages, those with the most people first. */
   readonly rows: readonly Shortage[]
-  /** Rows that are left out. */
+  /** The count of shortages that `rows` leaves out. */
   readonly moreRows?: number
-  /** Refusals that were not asked about again, because there are too many kinds. Their people are not counted. */
+  /**
+   * The count of refusals that were not checked again, because there are too many kinds. Their people are not counted.
+   */
   readonly unchecked?: number
-  /** Of all shortages, each product once; absent: more units would not help. */
+  /**
+   * The units to ask the vendor for, over all shortages and with each product once. Absent if more units would not
+   * help.
+   */
   readonly wanted?: readonly WantedUnits[]
   /**
    * License units that the customer has bought but not yet assigned to any installation, and that would give licenses
@@ -54,11 +59,11 @@ export interface Shortages {
   readonly undistributed?: Undistributed
 }
 
-/** Somebody who has not tried for this time has gone on to other work. */
+/** The time after their last attempt at which a refused person no longer counts as waiting. */
 export const recentMs = 15 * 60_000
-/** So many requests are explained one by one. The others share the answer of a request like theirs. */
+/** The limit on the requests that are explained one by one. The others share the answer of a similar request. */
 const explainedMax = 300
-/** Kinds of requests that are explained beyond those. */
+/** The limit on the further kinds of requests that are explained after `explainedMax` is reached. */
 const kindsMax = 50
 const rowsMax = 6
 const namesMax = 5
@@ -69,7 +74,7 @@ interface Case {
   readonly now: Explained
 }
 
-/** The people of one module. */
+/** The part of a shortage that concerns one module, with its refused people. */
 type Part = Omit<Shortage, keyof Supply | 'modules' | 'people' | 'names'> & {
   readonly cases: readonly Case[]
 }
@@ -83,9 +88,9 @@ interface Contract {
 }
 
 /**
- * Who was refused, has not got in since, and would be refused again, as `tranca doctor` counts them.
+ * Finds the people who were refused, have not got in since, and would be refused again, as `tranca doctor` counts them.
  *
- * @param denials the recent ones, the latest first
+ * @param denials the recent denials, the latest first
  */
 export async function shortagesOf(
   ask: Ask,

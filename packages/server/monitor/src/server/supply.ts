@@ -44,10 +44,10 @@ export function wantedName(
   return (module === undefined ? undefined : modules.get(module)) ?? features.get(feature) ?? feature
 }
 
-/** Applications without users name the owner only. */
+/** Returns the person behind a request: its user, or its owner if the application names no users. */
 export const whoOf = ({ user, owner }: Pick<Denial, 'user' | 'owner'>): string => user || owner
 
-/** The same for all attempts to get one thing. */
+/** Returns a key that is the same for all attempts to get one module, feature or product. */
 export function wantedKey({ installation, module, feature, product }: Denial): string {
   return JSON.stringify([installation, module ?? (feature || { product })])
 }

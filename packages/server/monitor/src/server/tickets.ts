@@ -14,23 +14,23 @@ export interface Ticket {
   readonly endMs: number
   /** The time of the server. */
   readonly nowMs: number
-  /** Why the same request would be refused now; if it would not, why it was. */
+  /** The cause for which the request would be refused now. If it would be granted, the cause of the original refusal. */
   readonly cause: string
   /** What was asked for, as people call it. */
   readonly what: string
-  /** 0: it was a module or a feature. */
+  /** The requested product, or 0 if the request named a module or a feature. */
   readonly product: number
-  /** The same request would be granted now. */
+  /** True if the same request would be granted now. */
   readonly isFree: boolean
-  /** Of all products that can serve the request. */
+  /** The units in use, summed over all products that can serve the request. */
   readonly used: number
   readonly total: number
-  /** Requests that wait before one that would begin to wait now; undefined if nobody can wait for it. */
+  /** The count of requests that would be ahead in the queue, or undefined if this request cannot wait. */
   readonly ahead: number | undefined
   readonly holders: readonly { readonly name: string; readonly sinceMs: number }[]
-  /** Somebody can be asked whether they still need the license. */
+  /** True if a holder can be asked whether they still need the license. */
   readonly mayAsk: boolean
-  /** Holders that are not named. */
+  /** The count of further holders, which the ticket does not name. */
   readonly more: number
   readonly helpDesk: string
   readonly telephone: string
@@ -40,15 +40,15 @@ const lifeMs = 24 * 3_600_000
 const holdersShown = 3
 const wrongMax = 30
 const wrongWindowMs = 60_000
-/** One question in this time for each ticket, and for each holder. */
+/** The minimum time between two questions from one ticket, and between two questions to one holder. */
 const askEveryMs = 5 * 60_000
 const askedMax = 10_000
 
-/** Tickets of refusals. Whoever tries others must wait: there are 2^40 of them. */
+/** Opens the tickets of refusals. There are 2^40 codes, and a caller who guesses wrong ones must wait. */
 export class Tickets {
   readonly #readings: Readings
   readonly #wrong = new AttemptCounters(wrongWindowMs)
-  /** When a ticket asked last, and when a grant was asked. */
+  /** The time of the last question, for each ticket that asked and for each grant that was asked. */
   readonly #asked = new Map<string | number, number>()
 
   constructor(readings: Readings) {
@@ -56,7 +56,9 @@ export class Tickets {
   }
 
   /**
-   * @param from address of who asks
+   * Returns what the holder of a ticket may see.
+   *
+   * @param from the caller's address
    * @throws TrancaError `unknownTicket`, `tooManyAttempts`
    */
   async open(admin: Admin, ticket: string, from: string): Promise<Ticket> {
@@ -126,7 +128,7 @@ export class Tickets {
           one.namespace === namespace &&
           products.has(one.product) &&
           one.installation === denial.installation &&
-          // Nobody else can use what has taken no unit.
+          // Only holders of a unit are asked, because the other grants would free nothing.
           one.status === 'inUse' &&
           // A seat (a license held by a user's name) has no connection through which its holder could be asked to give
           // it back.
@@ -143,14 +145,17 @@ export class Tickets {
     try {
       await caller.withSession((session) => session.request(request))
     } catch (error) {
-      // Nobody has read it, so the next attempt need not wait.
+      // The question was not delivered, so the next attempt need not wait.
       for (const key of keys) this.#asked.delete(key)
       throw error
     }
     return true
   }
 
-  /** A ticket names and reaches only holders of this namespace. If the stored refusal lacks it, only a living session knows it. */
+  /**
+   * Returns the namespace of a refusal, whose holders alone the ticket may name. If the stored refusal lacks it, only a
+   * live session knows it.
+   */
   async #namespaceOf(admin: Admin, { namespace, session }: Denial): Promise<string | undefined> {
     return (
       namespace ??
@@ -191,7 +196,7 @@ function answerNow(admin: Admin, denial: Denial): Promise<Explained> {
   return explainAgain((request) => admin.request({ op: 'license.explain', ...request }), requestOf(denial))
 }
 
-/** The first name is enough to know whom to ask, and no more than that. */
+/** Returns a holder's first name. It tells a colleague whom to ask, without revealing the whole login. */
 function firstName(user: string): string {
   // Windows puts the domain before the login, as in EMPRESA\maria.luz.
   const login = user.replace(/^[^\\]*\\(?=.)/, '')

@@ -1,10 +1,10 @@
 import { type Admin, TrancaError } from '@tranca/client'
 import type { Holding } from './names.ts'
 
-/** Of one page. */
+/** The limit on the queues that are read for one page. */
 const QUEUES_MAX = 100
 const WAITERS_MAX = 12
-/** A page does not wait for a leader. */
+/** The time limit for reading a queue. It is short, because a page must not wait for a leader. */
 const DEADLINE_MS = 1_000
 
 /** The rows of one page, with the first requests of their queues. Each caller asks with its own rights. */
@@ -20,7 +20,7 @@ async function readWaiters(admin: Admin, row: Holding): Promise<Holding> {
     const { queue, queueLength } = await admin.request({ op, namespace, name }, { deadlineMs: DEADLINE_MS })
     return { ...row, queued: queueLength ?? queue.length, waiters: queue.slice(0, WAITERS_MAX) }
   } catch (error) {
-    // The row still says how many wait.
+    // If the queue cannot be read, the row still shows the count of waiters.
     if (error instanceof TrancaError) return row
     throw error
   }

@@ -1,7 +1,7 @@
 export const counted = (one: string, many: string) => (shown: string, count: number) =>
   `${shown} ${count === 1 ? one : many}`
 
-/** Sessions of programs, and the passwords and sign-ins of people. */
+/** The texts about sessions of programs, and about passwords and sign-ins of people. */
 export const accessPtBr = {
   sessions: {
     client: 'Servidor',

@@ -1,7 +1,7 @@
 const plural = (count: number, one: string, many: string): string =>
   `${count.toLocaleString('pt-BR')} ${count === 1 ? one : many}`
 
-/** Use against the contract. */
+/** The texts of the page that compares license use with the contract. */
 export const contractUsePtBr = {
   period: '13 meses',
   title: 'Precisamos comprar mais?',

@@ -1,4 +1,4 @@
-/** The page Numbers. */
+/** The texts of the page Numbers. */
 export const numbersPtBr = {
   showOnly: 'Mostrar só',
   more: (count: string) => `E mais ${count}.`,

@@ -1,6 +1,6 @@
 const plural = (count: number, one: string, many: string) => `${count} ${count === 1 ? one : many}`
 
-/** The panel of those who cannot work, and its dialogs. */
+/** The texts of the panel that lists the people who cannot work, and of its dialogs. */
 export const shortagePtBr = {
   title: (count: number) => `${plural(count, 'pessoa não consegue', 'pessoas não conseguem')} trabalhar`,
   free: (count: number) => plural(count, 'livre', 'livres'),

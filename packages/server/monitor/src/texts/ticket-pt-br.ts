@@ -1,6 +1,6 @@
 const nb = '\u00a0'
 
-/** The page for somebody who was refused. It says "you", and none of our words. */
+/** The texts of the page for a refused user. They address the reader directly, and avoid Tranca's own terms. */
 export const ticketPtBr = {
   other: 'English',
   otherCode: 'en',
@@ -54,7 +54,7 @@ export const ticketPtBr = {
   askHint: 'Quem tem a licença há mais tempo recebe a pergunta no ERP. Uma pergunta a cada 5 minutos.',
   askDone: 'A pergunta foi registrada. Ela aparece se o ERP estiver recebendo mensagens.',
   askNobody: 'Não há a quem perguntar agora. Tente de novo em alguns minutos.',
-  /** What the holder reads. */
+  /** The message that the holder of a license receives. */
   asks: 'Alguém espera por uma licença como a sua. Se você já terminou, saia desta rotina, por favor.',
   holders: 'Quem está usando há mais tempo',
   since: (time: string, ago: string) => `desde ${time}, ${ago}`,

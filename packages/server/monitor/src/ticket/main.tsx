@@ -24,7 +24,7 @@ const lookMs = 4_000
 const server = new Server()
 const code = codeOf(location.pathname.replace(/^\/t\/?/, ''))
 
-/** Somebody may have typed a percent sign into the address. */
+/** Decodes the ticket's code from the address, which may contain a stray percent sign. */
 function codeOf(text: string): string {
   try {
     return decodeURIComponent(text)
@@ -143,7 +143,7 @@ function Answer({ ticket, texts, format }: { ticket: Ticket; texts: TicketTexts;
           </p>
         </div>
       ) : (
-        // A refused user stands in no queue, so only those who do are counted.
+        // The queue is mentioned only with its real waiters, because the refused user is not in it.
         ahead !== undefined &&
         ahead > 0 && (
           <div class="place" role="status">
@@ -210,7 +210,7 @@ function Answer({ ticket, texts, format }: { ticket: Ticket; texts: TicketTexts;
   )
 }
 
-/** A question to somebody who has the license. */
+/** The button that asks a holder whether they still need the license. */
 function Ask({ ticket: { ticket, mayAsk }, texts }: { ticket: Ticket; texts: TicketTexts }) {
   const [said, setSaid] = useState('')
   if (!mayAsk && said === '') return null
@@ -239,7 +239,7 @@ function Ask({ ticket: { ticket, mayAsk }, texts }: { ticket: Ticket; texts: Tic
   )
 }
 
-/** A browser plays sounds only after somebody has pressed something, so the button asks for it. */
+/** The button that turns on a sound for when a license is free. Browsers play sounds only after a click. */
 function Bell({ isFree, texts }: { isFree: boolean; texts: TicketTexts }) {
   const sound = useRef<AudioContext>(undefined)
   const [isOn, setOn] = useState(false)

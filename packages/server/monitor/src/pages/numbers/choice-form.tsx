@@ -4,7 +4,7 @@ import type { Choice } from '../../api/settlement.ts'
 import { useMonitor } from '../context.ts'
 import type { Settling } from './use-settlement.ts'
 
-/** What the files leave unclear. No answer is proposed. */
+/** The form for a question about something that the uploaded files leave unclear. It proposes no answer. */
 export function ChoiceForm({
   choice: { question, groups, options },
   settling,

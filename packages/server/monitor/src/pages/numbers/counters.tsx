@@ -12,7 +12,7 @@ import { AdvanceDialog } from './advance-dialog.tsx'
 import { download } from './files.ts'
 import { RoleButton } from './role-button.tsx'
 
-/** Each counter with its state in words, and the sum of its numbers. */
+/** The table of counters, each with its state and the sums of its numbers. */
 export function Counters({ query }: PageProps) {
   const { texts, format, server } = useMonitor()
   const [dialog, setDialog] = useState<ComponentChildren>()

@@ -1,4 +1,4 @@
-/** The bytes as they are: the server finds their encoding as the command does. */
+/** Returns a file's unchanged bytes in base64. The server decodes them in the same way as the command does. */
 export function base64Of(blob: Blob): Promise<string> {
   return new Promise((resolve, reject) => {
     const reader = new FileReader()

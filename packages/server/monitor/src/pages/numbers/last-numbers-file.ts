@@ -2,7 +2,7 @@ import { formatCsv } from '@tranca/tool/csv'
 import { readTitledTable } from '@tranca/tool/read-table'
 import type { LastNumber } from '../../api/settlement.ts'
 
-// The file of `tranca sequence list --held --export csv`.
+// Reads the last numbers of held counters from a file that `tranca sequence list --held --export csv` has written.
 
 const titles = {
   name: ['name', 'sequence', 'nome', 'sequencia'],
@@ -14,7 +14,10 @@ const titles = {
 
 const cellsOf = ({ name, scope }: LastNumber): string[] => [name, scope.company, scope.branch, scope.period]
 
-/** A spreadsheet makes 101 of 0101. */
+/**
+ * Returns the key that matches a line with a counter. It ignores leading zeros, because spreadsheets turn 0101 into
+ * 101.
+ */
 const keyOf = (cells: readonly string[]): string =>
   cells.map((cell) => cell.trim().replace(/^0+(?=.)/, '')).join('\0')
 
@@ -25,7 +28,12 @@ export function writeLastNumbers(rows: readonly LastNumber[], numberOf: (row: La
   )
 }
 
-/** The field of each row, by its id. It stays empty unless one whole line fits it, and no other row. @throws TableError */
+/**
+ * Returns the last number that the file gives for each counter, by the counter's id. A counter gets none unless exactly
+ * one line matches it, and that line matches no other counter.
+ *
+ * @throws TableError
+ */
 export function readLastNumbers(
   text: string,
   rows: readonly LastNumber[],
@@ -38,7 +46,7 @@ export function readLastNumbers(
   for (const [at, key] of counters.entries()) {
     const line = table.rows[lines.indexOf(key)]
     const isUnique = [counters, lines].every((keys) => keys.indexOf(key) === keys.lastIndexOf(key))
-    // `4,711` without quotes would be 4.
+    // A line with more cells than titles is skipped: `4,711` without quotes would be read as 4.
     if (line === undefined || !isUnique || line.all.length > table.titles.length) continue
     fields[rows[at]!.id] = line.cells.last
     unused.delete(line)

@@ -16,7 +16,10 @@ interface Props {
   readonly onAnswer: (answered: Answered) => void
 }
 
-/** The one question after a restore. Its answer names each number, so it covers no counter that the person has not seen. */
+/**
+ * The form that asks for the last number of each held counter after a restore. Its answer covers only the counters
+ * shown.
+ */
 export function LastNumbers({ rows, onAnswer }: Props) {
   const { texts, format } = useMonitor()
   const words = texts.numbers.last

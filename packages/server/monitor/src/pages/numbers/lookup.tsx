@@ -7,7 +7,7 @@ import { counterName } from '../counter-scope.ts'
 
 type Filters = Readonly<Record<string, string>>
 
-/** Says what became of one number. */
+/** The form that looks up what became of one document number. */
 export function Lookup({ filters }: { filters: Filters }) {
   const words = useMonitor().texts.numbers.lookup
   const [number, setNumber] = useState('')

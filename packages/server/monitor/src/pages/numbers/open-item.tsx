@@ -14,11 +14,11 @@ import type { Settling } from './use-settlement.ts'
 
 interface Props<Row = OpenRow> {
   readonly row: Row
-  /** The list keeps the dialog, because a row may go away below it. */
+  /** Shows a dialog. The list owns the dialog, because the row may disappear while it is open. */
   readonly onDialog: (dialog: ComponentChildren) => void
 }
 
-/** One question, and the buttons for its answer. */
+/** One numbering task, as a question with the buttons that answer it. */
 export function OpenItem({ row, onDialog, settling }: Props & { settling: Settling }) {
   const { texts, format } = useMonitor()
   const { nowMs } = useLive()

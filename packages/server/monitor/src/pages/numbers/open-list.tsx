@@ -10,7 +10,7 @@ import type { Settling } from './use-settlement.ts'
 
 const PAGE_SIZE = 10
 
-/** All that somebody must still do, the most urgent first. Gaps that need nothing more are behind a switch. */
+/** The list of numbering tasks, the most urgent first. A switch also shows the gaps that need nothing more. */
 export function OpenList({
   filters,
   settling,

@@ -10,7 +10,7 @@ import { RoleButton } from './role-button.tsx'
 import { GiveUp, GiveUpAll } from './unsent.tsx'
 import type { Settling } from './use-settlement.ts'
 
-/** What would change, with the questions that only a person can answer. */
+/** Shows what a settlement would change, with the questions that only a person can answer. */
 export function Plan({ plan, settling }: { plan: PlanView; settling: Settling }) {
   const { texts, format, me } = useMonitor()
   const words = texts.numbers.settle
@@ -111,7 +111,7 @@ export function Plan({ plan, settling }: { plan: PlanView; settling: Settling })
   )
 }
 
-/** No answer is proposed. */
+/** One question of a settlement plan. It proposes no answer. */
 function Question({
   question: { id, text, about, takes, isOptional },
   onAnswer,

@@ -3,7 +3,7 @@ import { useMonitor } from '../context.ts'
 
 type Needs = 'keyUser' | 'admin'
 
-/** Whether the person has the role, and a leader could take the change. */
+/** Returns true if the person has the needed role, and the cluster has a leader that could make the change. */
 export function useMay(needs: Needs): boolean {
   const { me, now } = useMonitor()
   return (me.role === 'admin' || me.role === needs) && now?.leader !== undefined
@@ -12,7 +12,7 @@ export function useMay(needs: Needs): boolean {
 interface Props {
   readonly needs: Needs
   readonly look?: string
-  /** For screen readers: what it acts on. */
+  /** The name of the thing that the button acts on, for screen readers. */
   readonly of?: string
   readonly disabled?: boolean
   readonly onClick: () => void

@@ -12,7 +12,7 @@ import { RoleButton, useMay } from './role-button.tsx'
 import { useFresh } from './use-fresh.ts'
 import type { Input, Settling } from './use-settlement.ts'
 
-/** The one procedure: the ERP's list, the plan, and its result. */
+/** The panel that leads through a settlement: uploading the ERP's list, reviewing the plan, and seeing the result. */
 export function SettlePanel({ settling, namespace }: { settling: Settling; namespace: string }) {
   const words = useMonitor().texts.numbers.settle
   const { value: namespaces = [] } = useFresh<readonly NamespaceSummary[]>(
@@ -21,7 +21,7 @@ export function SettlePanel({ settling, namespace }: { settling: Settling; names
   const { plan, asked, applied, interrupted, busy, trouble } = settling
   const body = useRef<HTMLDivElement>(null)
   const isBusy = busy !== ''
-  // Each step removes the control that had the focus.
+  // The focus is set again after each step, because the step removes the control that had it.
   useLayoutEffect(() => {
     const question =
       isBusy || !(plan ?? asked) ? null : body.current?.querySelector<HTMLElement>('.question[tabindex]')
@@ -77,7 +77,8 @@ function ListForm({ namespaces, settling }: { namespaces: readonly NamespaceSumm
   const { texts, format } = useMonitor()
   const { settle: words, options: labels } = texts.numbers
   const may = useMay('keyUser')
-  // It must not change by itself while somebody chooses a file.
+  // The namespace with the most to settle is the default. It is chosen once, so it cannot change under the person's
+  // hands.
   const [neediest] = useState(
     () => namespaces.toSorted((one, other) => weightOf(other) - weightOf(one))[0]!.namespace,
   )
@@ -97,7 +98,7 @@ function ListForm({ namespaces, settling }: { namespaces: readonly NamespaceSumm
       {...more}
     />
   )
-  // What was typed stays for the next list.
+  // The form is only hidden while a plan or question is shown, so the typed options stay for the next list.
   if (settling.plan ?? settling.asked) return null
   return (
     <>

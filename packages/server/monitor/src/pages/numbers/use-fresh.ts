@@ -4,7 +4,7 @@ import { useMonitor } from '../context.ts'
 
 const BEATS = 3
 
-/** An answer about numbers. It is read again every few seconds, and when this page has changed something. */
+/** Fetches data of the page Numbers. It fetches again every few seconds, and after this page has changed something. */
 export function useFresh<T>(path: string): ReturnType<typeof useAnswer<T>> {
   const { server } = useMonitor()
   const round = Math.floor(useLive().beat / BEATS)

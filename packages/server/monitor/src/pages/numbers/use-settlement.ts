@@ -13,7 +13,7 @@ import {
 import { useMonitor } from '../context.ts'
 import { base64Of } from './files.ts'
 
-/** The server ends the work after this time. */
+/** The time after which the server ends a settlement. */
 const WORK_MS = 15 * 60_000
 
 interface Answer {
@@ -32,7 +32,7 @@ interface Answer {
 /** The user's answers to the questions of a settlement plan, by the id of the question. */
 export type Answered = Readonly<Record<string, Answer>>
 
-/** What the person has chosen for a plan. */
+/** The files and options that the person has chosen for a settlement plan. */
 export interface Input {
   readonly namespace: string
   readonly options: ListOptions
@@ -47,7 +47,7 @@ interface Said {
 }
 
 interface State {
-  /** Of a plan that was lost on the way. */
+  /** The files and options of a plan that the server has lost, so that the person can repeat it. */
   readonly interrupted?: Input | undefined
   readonly start?: SettlementStart | undefined
   readonly asked?: Asked
@@ -57,7 +57,7 @@ interface State {
 }
 
 export interface Settling extends State {
-  /** What is being done now, in words; empty: nothing. */
+  /** A text that says which step is running, or empty if none is. */
   readonly busy: string
   readonly trouble: string
   /** A message that tells the user that their last action succeeded, or an empty string if there is none. */
@@ -79,7 +79,10 @@ export interface Settling extends State {
   close(): void
 }
 
-/** The member has lost the plan, or may have applied a part of it. A refusal of what was typed leaves it as it is. */
+/**
+ * Returns true if, after this error, the member has lost the plan or may have applied a part of it. An error about
+ * typed input leaves the plan intact.
+ */
 function endsPlan(error: Error): boolean {
   if (!(error instanceof Problem)) return true
   const { status, kind } = error
@@ -189,7 +192,7 @@ export function useSettlement(): Settling {
     id.current = ''
     return { applied }
   }
-  /** Files that were refused cannot be read on. */
+  /** Discards the settlement after an error, because the server cannot go on reading files that it has refused. */
   const abandon = (error: unknown): never => {
     discard()
     setState({})

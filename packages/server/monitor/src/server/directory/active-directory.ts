@@ -3,16 +3,20 @@ import { type Connection, rawValues, valuesOf } from './connection.ts'
 import { allOf, type Dialect, equal } from './dialect.ts'
 import type { DirectorySettings } from './settings.ts'
 
-/** Among the `supportedCapabilities` of Active Directory and Samba. */
+/** The id that Active Directory and Samba list among their `supportedCapabilities`. */
 export const ACTIVE_DIRECTORY = '1.2.840.113556.1.4.800'
 /** The matching rule that follows groups in groups. */
 const IN_CHAIN = '1.2.840.113556.1.4.1941'
-/** In `userAccountControl`. */
+/** The bit of `userAccountControl` that marks a disabled account. */
 const DISABLED = 2
 /** `accountExpires` counts 100 ns since 1601; 0 means never. */
 const MS_FROM_1601_TO_1970 = 11_644_473_600_000
 
-/** @param root the server's root entry */
+/**
+ * Returns the queries for Active Directory.
+ *
+ * @param root the server's root entry
+ */
 export function activeDirectory(connection: Connection, settings: DirectorySettings, root: Entry): Dialect {
   const { base, nameAttribute = 'sAMAccountName' } = settings
 

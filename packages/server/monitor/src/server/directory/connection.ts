@@ -16,7 +16,10 @@ const results = {
 const notThere = [results.referral, results.noSuchObject, results.invalidDn]
 const DETAIL_SIZE_MAX = 200
 
-/** Why a server cannot say who somebody is. It never has a password, or the name of its file: that may be the password. */
+/**
+ * An error that keeps a directory server from identifying people. Its text never contains a password, nor the name of
+ * the password's file, where somebody may have typed the password itself.
+ */
 export class DirectoryTrouble extends Error {
   readonly trouble: string
   readonly detail: string
@@ -52,7 +55,7 @@ export class Connection {
     this.#client = client
   }
 
-  /** @returns why the server refuses; undefined: the password is right */
+  /** Checks a password. Returns the reason of the refusal, or undefined if the password is right. */
   async bind(dn: string, password: string): Promise<BindRefusal | undefined> {
     // Without a password a bind is anonymous, and succeeds (RFC 4513, 5.1.2). Servers in C may stop reading at a NUL.
     if (password === '' || password.includes('\0')) return 'wrongPassword'
@@ -61,14 +64,14 @@ export class Connection {
       return undefined
     } catch (error) {
       if (!(error instanceof ResultCodeError)) throw error
-      // 389 Directory Server, for an account that was disabled.
+      // 389 Directory Server answers in this way for a disabled account.
       if (error.code === results.unwilling && /inactivated/i.test(error.message)) return 'accountDisabled'
       if (error.code !== results.invalidCredentials && error.code !== results.invalidDn) throw error
       return windowsErrors[/\bdata (\w+)/.exec(error.message)?.[1] ?? ''] ?? 'wrongPassword'
     }
   }
 
-  /** One entry; undefined if it is not on this server, or does not fit the filter. */
+  /** Reads one entry. Returns undefined if the entry is not on this server, or does not match the filter. */
   async read(
     dn: string,
     attributes: readonly string[],
@@ -77,7 +80,7 @@ export class Connection {
     return (await this.#search(dn, 'base', filter, attributes, 1))?.[0]
   }
 
-  /** References to other servers are not followed: they would get the password of the service account. */
+  /** Searches below `base`. It follows no references to other servers, which would get the service account's password. */
   async below(base: string, filter: Filter, attributes: readonly string[], max: number): Promise<Entry[]> {
     const entries = await this.#search(base, 'sub', filter, attributes, max)
     if (entries === undefined) throw new DirectoryTrouble('baseMissing', base)
@@ -85,9 +88,8 @@ export class Connection {
   }
 
   /**
-   * All entries that fit, without attributes. The library hides that the server has cut a list short if it is given a limit.
-   *
-   * @returns undefined: they are more than the server sends
+   * Returns all matching entries without attributes, or undefined if they are more than the server sends. It sets no
+   * limit, because with one the library hides that the server has cut the list short.
    */
   async all(base: string, filter: Filter): Promise<Entry[] | undefined> {
     try {
@@ -106,7 +108,7 @@ export class Connection {
     sizeLimit: number,
   ): Promise<Entry[] | undefined> {
     const explicitBufferAttributes = ['objectSid', 'tokenGroups']
-    // 1.1 asks for no attribute, and an empty list for all of them.
+    // In LDAP, the attribute name `1.1` asks for no attributes, while an empty list asks for all.
     const options = { scope, filter, attributes: attributes.length === 0 ? ['1.1'] : [...attributes] }
     try {
       return (await this.#open().search(dn, { ...options, sizeLimit, explicitBufferAttributes }))
@@ -117,7 +119,10 @@ export class Connection {
     }
   }
 
-  /** The library would connect again, without a bind. An anonymous search finds nobody, which would pass for an answer. */
+  /**
+   * Returns the client only while it is connected. The library would reconnect without a bind, and an anonymous search
+   * finds nobody, which would look like a real answer.
+   */
   #open(): Client {
     if (this.#isUsed && !this.#client.isConnected) throw new DirectoryTrouble('unreachable', 'ECONNRESET')
     this.#isUsed = true
@@ -178,7 +183,7 @@ function tlsOptionsOf(url: string, { ca: file }: DirectorySettings) {
     file &&
     readFile('caFile', () => {
       const pem = readPem(file)
-      // Node would skip what is no certificate, and then blame the server.
+      // The certificate is parsed here, because TLS would silently skip a damaged one and then blame the server.
       new X509Certificate(pem)
       return pem
     })

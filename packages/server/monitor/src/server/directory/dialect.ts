@@ -2,15 +2,18 @@ import { AndFilter, type Entry, EqualityFilter, type Filter, OrFilter } from 'ld
 
 /** What differs between Active Directory and other servers, on one connection. */
 export interface Dialect {
-  /** Has the name by which the cluster knows a person. */
+  /** The attribute that holds the name by which the cluster knows a person. */
   readonly nameAttribute: string
-  /** What the other methods need of a person's entry. */
+  /** The attributes of a person's entry that the other methods need. */
   readonly attributes: readonly string[]
-  /** Its value changes with the password, on servers that keep it. */
+  /** The attribute whose value changes with the password, on servers that keep it. */
   readonly passwordTimeAttribute: string
   /** The entries that a typed name may mean; two are enough to refuse it. */
   find(name: string, attributes: readonly string[]): Promise<Entry[]>
-  /** By an administrator. A lock-out does not count: anybody can cause one. */
+  /**
+   * Returns true if an administrator has disabled the account. A lock-out does not count, because anybody can cause
+   * one.
+   */
   isDisabled(person: Entry): boolean
   /** Tests whether the person is in a group, also through other groups. The server compares the DNs, in any spelling. */
   membership(person: Entry): Promise<(group: string) => Promise<boolean>>

@@ -15,12 +15,12 @@ import { standardLdap } from './standard-ldap.ts'
 /** A person's entry. */
 export interface Account {
   readonly dn: string
-  /** As the directory writes it. */
+  /** The person's name as the directory spells it. */
   readonly name: string
-  /** The highest one of its groups; undefined: it is in none of them. */
+  /** The highest role of the person's groups, or undefined if no group has a role. */
   readonly role: PersonRole | undefined
   readonly isDisabled: boolean
-  /** Changes with the password; empty if the server does not keep it. */
+  /** A value that changes with the password, or empty if the server does not keep one. */
   readonly passwordTime: string
 }
 
@@ -31,9 +31,9 @@ const groupClasses = ['group', 'groupOfNames', 'groupOfUniqueNames', 'groupOfMem
 /** The company's directory: the first of its servers that answers. */
 export class Directory {
   readonly #settings: DirectorySettings
-  /** They are asked last, until they answer again. */
+  /** The servers that have failed. They are asked last until they answer again. */
   readonly #failing = new Set<string>()
-  /** Gets what each server did with each question about a person. */
+  /** A listener that gets the result of each query about a person, for each server that was asked. */
   onAsked: (server: ServerStatus, name: string) => void = () => undefined
 
   constructor(settings: DirectorySettings) {
@@ -62,7 +62,7 @@ export class Directory {
         if (!isAllowed) mayTry(found)
         isAllowed = true
       } catch (error) {
-        // It is no trouble of the server.
+        // The error of `mayTry` is returned instead of thrown, so that it does not count as a failure of the server.
         return { error }
       }
       return (await connection.bind(found.dn, password)) ?? found
@@ -107,7 +107,7 @@ export class Directory {
     if (other !== undefined) return 'ambiguousName'
     const [name] = valuesOf(entry, nameAttribute)
     if (entry === undefined || name === undefined) return 'nobody'
-    // The cluster knows the person by this name, so it must be nobody else's either.
+    // The cluster knows the person by the directory's spelling of the name, so that spelling must be unique too.
     if (name !== typed && (await dialect.find(name, [])).length > 1) return 'ambiguousName'
     return {
       dn: entry.dn,

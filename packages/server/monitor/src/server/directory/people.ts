@@ -6,7 +6,9 @@ import type { BindRefusal, DirectoryTrouble } from './connection.ts'
 import type { Account, Directory } from './directory.ts'
 import { DIRECTORY_PREFIX } from './settings.ts'
 
-/** Passwords that wait for the directory. The gateway takes 64, so local users find room while the directory hangs. */
+/**
+ * The limit on passwords that wait for the directory. The gateway admits 64, so local users can sign in while it hangs.
+ */
 const WAITING_MAX = 48
 
 /** The local users, and the people of a directory. The password for a local user's name never goes to the directory. */
@@ -59,7 +61,7 @@ export function peopleWith(directory: Directory, passwordHelp: string | undefine
 export const withoutPrefix = (name: string): string =>
   name.startsWith(DIRECTORY_PREFIX) ? name.slice(DIRECTORY_PREFIX.length) : name
 
-/** The same for all the ways to write a name that some directory takes as equal. */
+/** Returns one spelling for all forms of a name that a directory may treat as equal. */
 function spellingOf(name: string): string {
   return name
     .normalize('NFKD')
@@ -74,7 +76,7 @@ function refused(reason: Exclude<BindRefusal, 'wrongPassword'> | 'ambiguousName'
   })
 }
 
-/** Who has not signed in learns nothing about the servers. */
+/** Returns the refusal for an unusable directory. It names no server, because the caller has not signed in. */
 function unavailable(reason: string): HttpError {
   return new HttpError(503, 'directoryUnavailable', 'the directory cannot check the password now', { reason })
 }

@@ -22,5 +22,5 @@ export interface ServerStatus {
   readonly detail?: string
 }
 
-/** Begins the names of the directory's people in the cluster, so that none of them is taken for a local user or a client. */
+/** The prefix of directory users' names in the cluster. It keeps them apart from local users and clients. */
 export const DIRECTORY_PREFIX = 'ldap:'

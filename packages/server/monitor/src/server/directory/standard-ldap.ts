@@ -6,17 +6,22 @@ import type { DirectorySettings } from './settings.ts'
 /** The value of `pwdAccountLockedTime` for a lock that only an administrator ends. */
 const LOCKED_FOR_GOOD = '000001010000Z'
 const DAY_MS = 86_400_000
-/** Groups of one person. OpenLDAP sends 500 entries at most, unless it is set up for more. */
+/** The limit on the groups of one person. OpenLDAP sends at most 500 entries, unless it is set up for more. */
 const GROUPS_MAX = 2_000
 
-/** OpenLDAP and its kind. @param root the server's root entry */
+/**
+ * Returns the queries for OpenLDAP and similar servers.
+ *
+ * @param root the server's root entry
+ */
 export function standardLdap(
   connection: Connection,
   settings: DirectorySettings,
   root: Entry | undefined,
 ): Dialect {
   const { base, nameAttribute = 'uid' } = settings
-  // Groups usually lie beside the people, and not below them.
+  // Groups are searched in the whole tree that contains `base`, because they usually lie beside the people, not below
+  // them.
   const plain = (dn: string) => `,${dn.toLowerCase().replaceAll(' ', '')}`
   const tree =
     valuesOf(root, 'namingContexts').find((context) => plain(base).endsWith(plain(context))) ?? base
@@ -60,7 +65,10 @@ export function standardLdap(
   }
 }
 
-/** The class lets the server use its index, where `uniqueMember` has none. */
+/**
+ * Returns a filter for the groups that contain one of these DNs. The test of the class lets the server use an index,
+ * which `uniqueMember` lacks.
+ */
 function hasMember(dns: readonly string[]): Filter {
   const unique = anyOf(...dns.map((dn) => equal('uniqueMember', dn)))
   return anyOf(

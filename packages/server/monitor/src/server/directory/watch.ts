@@ -2,7 +2,7 @@ import type { Directory } from './directory.ts'
 import type { ServerStatus } from './settings.ts'
 
 const CHECK_MS = 30_000
-/** Time for an administrator to look, after the sign-in page has sent somebody to `tranca doctor`. */
+/** How long a failure stays reported, so that an administrator who then runs `tranca doctor` still sees it. */
 const FAILURE_KEPT_MS = 10 * 60_000
 
 /**

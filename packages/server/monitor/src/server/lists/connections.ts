@@ -2,9 +2,9 @@ import type { Listing } from '@tranca/web/server'
 import type { Grant, KeyFacts } from '../readings.ts'
 import { wantedName } from '../supply.ts'
 
-/** One holder of a unit: a connection, for the user. */
+/** One holder of a license unit. The pages call it a connection. */
 export interface Connection extends Grant {
-  /** The module, else the feature, as the key calls it. */
+  /** The name that the license key gives the module, or else the feature. */
   readonly featureName: string
 }
 
@@ -34,7 +34,7 @@ export const connections: Listing<Connection> = {
   },
 }
 
-/** The last ones: they are the same objects until the grants are read again. */
+/** The rows that were made last. They are reused until the grants are read again. */
 let last: {
   readonly grants: readonly Grant[]
   readonly features: object

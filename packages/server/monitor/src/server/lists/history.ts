@@ -10,10 +10,10 @@ import { wordings } from '../wordings.ts'
 
 export type HistoryLine = ResultOf<'history.list'>['lines'][number]
 
-/** Says in a sentence what a line of the history tells. */
+/** A function that describes a line of the history in one sentence. */
 export type TellHistory = (line: HistoryLine, language: 'pt-BR' | 'en') => string
 
-/** What was done, in the words of a language. */
+/** A line of the history, with its description in the reader's language. */
 export interface DescribedLine extends HistoryLine {
   readonly what: string
 }
@@ -32,7 +32,7 @@ export const historyLines: Listing<DescribedLine> = {
 
 export interface TimelineRow extends TimelineEntry {
   readonly what: string
-  /** It stays the same when an incident ends. */
+  /** The key of the row. It stays the same when an incident ends. */
   readonly key: string
 }
 

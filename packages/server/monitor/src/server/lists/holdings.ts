@@ -22,13 +22,13 @@ export const holdings: Listing<Holding> = {
   },
 }
 
-/** The same rows give the same list, whose sorted pages are remembered. */
+/** The cached results of `withQueues`. Equal input must give the same array, because sorted pages are cached by array. */
 const joined = new WeakMap<
   readonly Holding[],
   { readonly queues: string; readonly rows: readonly Holding[] }
 >()
 
-/** All holdings, with the locks that have a queue now in place of those that had one then. */
+/** Returns all holdings, with the freshly read locks that have a queue in place of their older rows. */
 export function withQueues(all: readonly Holding[], queued: readonly Holding[]): readonly Holding[] {
   const queues = JSON.stringify([queued, queued.map(holdersText)])
   const known = joined.get(all)

@@ -3,7 +3,7 @@ import type { UseHistory } from '../history.ts'
 
 export interface HourOfUse {
   readonly atMs: number
-  /** Empty: all products. */
+  /** The product, or empty for all products. */
   readonly product: string
   readonly units: number
   readonly connections: number

@@ -28,7 +28,7 @@ export interface Metric {
   readonly value: number
   readonly atMs: number | undefined
   readonly by?: string
-  /** Of all companies. */
+  /** The sum of the reports of all companies. */
   readonly sum: number
   readonly limit: number
 }
@@ -48,7 +48,7 @@ export const metrics: Listing<Metric> = {
   },
 }
 
-/** A product that nobody has reported about has a row, too. */
+/** Returns the rows of an on-demand product. A product without any report gets a row too. */
 export function metricRows(
   { product, name, installation, used, total }: ResultOf<'license.list'>['products'][number],
   reported: ResultOf<'license.metrics'>['metrics'],

@@ -6,10 +6,10 @@ import type { PartUsage, Product, Usage } from '../readings.ts'
 export interface ProductUse extends Product {
   readonly peakToday: number
   readonly peakConnections: number
-  /** Begin of the hour of the peak. */
+  /** The start of the hour in which the peak occurred. */
   readonly peakHourMs: number | undefined
   readonly deniedToday: number
-  /** `over` (its limit, or dropped by the key), `full`, `near` (from 90 %) or `free`. */
+  /** How full the product is: `over` its limit or dropped by the key, `full`, `near` (from 90%) or `free`. */
   readonly fill: 'over' | 'full' | 'near' | 'free'
 }
 

@@ -8,16 +8,16 @@ import { wantedKey, wantedName, whoOf } from '../supply.ts'
 
 /** The last of the attempts that somebody made one after the other, for the same thing and with the same cause. */
 export interface Refusal extends Denial {
-  /** Of the product that decided. */
+  /** The name of the product that decided the refusal. */
   readonly name: string
   /** What was asked for: the module, else the feature or the product. */
   readonly what: string
-  /** Empty unless `what` is a module. */
+  /** The name of the module's feature, or empty if `what` is no module. */
   readonly featureName: string
   /** The attempts, the wait, and the rule that decided or else some holders, in words. */
   readonly circumstances: string
   readonly attempts: number
-  /** Of the first attempt: it stays when more attempts come. */
+  /** The id of the first attempt. It stays the same when more attempts come. */
   readonly firstId: number
 }
 
@@ -46,7 +46,11 @@ export const refusals: Listing<Refusal> = {
   },
 }
 
-/** @param all the latest first */
+/**
+ * Returns one row for each series of refused attempts.
+ *
+ * @param all the denials, the latest first
+ */
 export function refusalsOf(
   all: readonly Denial[],
   contract: readonly Product[],
@@ -64,7 +68,8 @@ export function refusalsOf(
     const circumstances = [
       attempts.length > 1 && words.tried(wording.format.number(attempts.length)),
       waitedMs >= 1_000 && words.waited(wording.format.duration(waitedMs)),
-      // The rule says more than the holders: they had their units because of it.
+      // If a rule decided the refusal, the row names the rule instead of the holders, who had their units because of
+      // it.
       rule ? words.rule(rule) : holders.length > 0 && words.holders(holders.join(', '), holders.length >= 3),
     ]
     const row = {
@@ -84,7 +89,7 @@ export function refusalsOf(
   })
 }
 
-/** After a longer pause, an attempt begins a new row. */
+/** Groups a person's repeated attempts into series. An attempt after a long pause begins a new series. */
 function attemptsOf(all: readonly Denial[]): readonly (readonly Denial[])[] {
   const runs: Denial[][] = []
   const open = new Map<string, Denial[]>()

@@ -4,7 +4,7 @@ import { rowId } from '../row-id.ts'
 
 type Site = ResultOf<'site.list'>['sites'][number]
 
-/** What a site may have of one product, and has. */
+/** The units of one product that a site may have, and those that it has. */
 export interface SiteShare extends Omit<Site, 'products'>, Partial<Site['products'][number]> {
   readonly id: string
 }
@@ -24,7 +24,7 @@ export const sites: Listing<SiteShare> = {
   },
 }
 
-/** A site that may have nothing yet has a row, too. */
+/** Returns one row for each product of a site. A site without any share gets a row too. */
 export function siteRows({ products, ...site }: Site): readonly SiteShare[] {
   if (products.length === 0) return [{ ...site, id: rowId(site.site) }]
   return products.map((product) => ({ ...site, ...product, id: rowId(site.site, product.product) }))

@@ -14,7 +14,7 @@ export type Sending = 'today' | 'transmitted' | 'pending' | 'refused' | 'off' | 
 
 /** The use of one day (UTC), as the vendor counts days. */
 export interface UsageDay {
-  /** YYYY-MM-DD. */
+  /** The day as YYYY-MM-DD. */
   readonly day: string
   readonly unitHours: number
   readonly peak: number
@@ -41,11 +41,15 @@ export type Reports = Pick<
   ResultOf<'license.validity'>,
   'calendarMs' | 'validatedMs' | 'sentDay' | 'failure' | 'usageTerms'
 > & {
-  /** What the configuration says; undefined: the terms of use decide. */
+  /** Whether the configuration permits usage reports. If undefined, the terms of use decide. */
   readonly sendsUsage: boolean | undefined
 }
 
-/** @param hours the use of whole days (UTC), by hour */
+/**
+ * Sums up the use of each day.
+ *
+ * @param hours the use of whole days (UTC), by hour
+ */
 export function usageDaysOf(hours: readonly Usage[], reports: Reports): readonly UsageDay[] {
   const days = Map.groupBy(hours, (hour) => hour.key.slice(0, 10))
   return [...days].map(([day, rows]) => {
@@ -61,12 +65,16 @@ export function usageDaysOf(hours: readonly Usage[], reports: Reports): readonly
   })
 }
 
-/** @param day since 1970 */
+/**
+ * Returns whether the vendor has the usage of a day.
+ *
+ * @param day the number of days since 1970
+ */
 function sendingOf(day: number, reports: Reports): Sending {
   const { calendarMs, validatedMs, sentDay, failure } = reports
   if (sentDay !== undefined && day < sentDay) return 'transmitted'
   if (!sendsUsage(reports.sendsUsage, reports)) return 'off'
-  // Without a license key there is nothing to validate.
+  // A cluster without a license key has no calendar, and sends no reports.
   if (calendarMs === 0) return 'notSent'
   const today = Math.floor(calendarMs / dayMs)
   if (day >= today) return 'today'

@@ -13,7 +13,7 @@ export interface UsageRow extends Usage {
 /** Use of one product by one company. */
 export interface CompanyUse extends UsageRow {
   readonly company: string
-  /** 0: what was asked for belongs to no product of the contract. */
+  /** The product's id, or 0 if the request belongs to no product of the contract. */
   readonly product: number
 }
 
@@ -53,7 +53,7 @@ export function usageRows(
   const inUse = new Map<string, number>()
   for (const grant of grants) {
     const key = keyOf(grant, by)
-    // Those who share a unit have not taken another one.
+    // Only grants in use count. The others share a unit, and have not taken another one.
     if (grant.status === 'inUse') inUse.set(key, (inUse.get(key) ?? 0) + grant.units)
   }
   return rows.map((row) => ({
@@ -65,7 +65,7 @@ export function usageRows(
   }))
 }
 
-/** `reports (Web service)`: a feature has a row for each product that it has used. */
+/** Returns a name such as `reports (Web service)`, because a feature has one row for each product that it has used. */
 function featureName({ key, name }: Usage): string {
   const [feature, product] = key.split('/')
   return `${feature} (${name || product})`
@@ -77,12 +77,12 @@ function keyOf(grant: Grant, by: UsageBy): string {
   return by === 'companyProduct' ? `${grant.company}/${grant.product}` : String(grant[by])
 }
 
-/** With one decimal. */
+/** Returns the use in unit hours, rounded to one decimal. */
 export function unitHoursOf({ unitMs }: Pick<Usage, 'unitMs'>): number {
   return Math.round(unitMs / 360_000) / 10
 }
 
-/** The name of a company may have slashes, and the number of a product has none. */
+/** Splits each row's key into company and product. A company's name may contain slashes, but a product's id cannot. */
 export function companyUses(rows: readonly Usage[], grants: readonly Grant[]): readonly CompanyUse[] {
   return usageRows(rows, 'companyProduct', grants).map((row) => {
     const end = row.key.lastIndexOf('/')

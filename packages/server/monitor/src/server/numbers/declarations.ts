@@ -10,7 +10,7 @@ import { objectIn, textIn, wholeIn } from './fields.ts'
 import { inBothLanguages } from './plan-view.ts'
 import { PageProblem, say } from './problems.ts'
 
-/** Numbers in one declaration, as the command's default. */
+/** The limit on the numbers in one declaration, the same as the command's default. */
 const NUMBERS_EACH = 1_000
 const NUMBERS_MAX = 100_000
 /** Records that one request of `sequence.file` may have. */

@@ -5,7 +5,7 @@ import { expect } from '@tranca/messages'
 
 const TEXT_LENGTH_MAX = 512
 
-/** An absent text is empty. */
+/** Checks that a field is a text, and returns it. An absent field gives an empty text. */
 export function textIn(field: string, value: unknown = ''): string {
   if (typeof value !== 'string') throw badField(field, value, expect('text'))
   if (value.length > TEXT_LENGTH_MAX)

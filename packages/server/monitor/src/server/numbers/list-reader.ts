@@ -69,7 +69,7 @@ export class ListReader {
       counters: () => knownCounters(this.#cluster),
       ask: async (question, offered) => (await this.#choose(question, offered))[0],
       review: async (table) => {
-        // Answers about the columns and states cannot make up for the sequence.
+        // If nothing names the sequence, the file is refused before the user is asked about its columns and states.
         if (options.name === undefined && !table.namesSequences) throw noSequence()
         const key = JSON.stringify(table.titles)
         if (!showsColumns || !isInteractive || table.titles.length === 1 || reviewed.has(key))

@@ -20,7 +20,8 @@ export async function lookUp(
       ? []
       : [{ counter, value, isLikely: counter.isHeld || value <= (counter.last ?? '') }]
   })
-  // The counters were read a moment ago, so the others may have reached the number too.
+  // The counters that had reached the number come first. The others stay, because they may have reached it since they
+  // were read.
   candidates.sort((one, other) => Number(other.isLikely) - Number(one.isLikely))
   const asked = candidates
     .slice(0, COUNTERS_MAX)

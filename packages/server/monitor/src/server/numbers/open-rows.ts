@@ -7,7 +7,10 @@ import type { Doubt, Gap } from '../names.ts'
 import { rowId } from '../row-id.ts'
 import { inBothLanguages } from './plan-view.ts'
 
-/** A number is in doubt during each transaction. Its client settles that without anybody's help. */
+/**
+ * The age below which a number in doubt is not listed. Every transaction puts its number in doubt, and its client
+ * settles it.
+ */
 const TRANSACTION_MS = 60_000
 const NO_SCOPE = { company: '', branch: '', period: '' }
 
@@ -46,7 +49,9 @@ export const openListing: Listing<OpenRow> = {
   },
 }
 
-/** What the plans without a list leave open, with each doubt and each gap. The earliest deadline comes first. */
+/**
+ * Returns the numbering tasks: each doubt, each gap, and what the plans leave open. The earliest deadline comes first.
+ */
 export function openRows(
   plans: readonly SettlementPlan[],
   doubts: readonly Doubt[],
@@ -60,7 +65,8 @@ export function openRows(
           document !== DATABASE_BEHIND && (database === undefined || nowMs - sinceMs > TRANSACTION_MS),
       )
       .map(doubtRow),
-    // The plans have a row for each held counter, and for the numbers whose use is unknown since a restore.
+    // Gaps of held counters, and those whose use is unknown since a restore, are left out. The plans have rows for
+    // them.
     ...gaps
       .filter(({ withheld, kind }) => withheld !== 'held' && (withheld !== 'unknown' || kind === 'jump'))
       .map(gapRow),
@@ -72,7 +78,7 @@ export function openRows(
   )
 }
 
-/** Items of a plan that have a row of this kind already. */
+/** For some items of a plan, the kind of row that already shows them. */
 const sameAs: Readonly<Record<string, OpenRow['kind']>> = {
   held: 'held',
   heldNew: 'held',

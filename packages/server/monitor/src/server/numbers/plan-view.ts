@@ -10,7 +10,7 @@ type Line = Parameters<typeof settlementText>[0]
 
 export const textOf = (line: Line, language: Language): string => settlementText(line).in(language, String)
 
-/** A plan in words, cut to what a page can show. */
+/** Describes a settlement plan in the reader's language, cut to the length that a page can show. */
 export function viewOf(plan: SettlementPlan, language: Language): Omit<PlanView, 'version' | 'rows'> {
   const linesOf = (lines: readonly Line[]): Lines => ({
     shown: lines
@@ -19,7 +19,7 @@ export function viewOf(plan: SettlementPlan, language: Language): Omit<PlanView,
     total: lines.length,
   })
   const needed = plan.questions.filter(({ isOptional }) => !isOptional)
-  // An answer may make the next question needless.
+  // Only the first required question is shown, because its answer may make the next one needless.
   const asked = [
     ...needed.slice(0, 1),
     ...plan.questions.filter(({ isOptional, code }) => isOptional && code !== 'last').slice(0, QUESTIONS_MAX),
@@ -44,7 +44,9 @@ function unsentIn({ namespace }: SettlementPlan, { code, name, scope, from, to }
   return { unsent: { namespace, name: name!, scope: scope!, from: from!, to: to! } }
 }
 
-/** Counters beyond the limit stay held, and are in the next plan. */
+/**
+ * Returns the held counters whose last number the page asks for. Those beyond the limit stay held until the next plan.
+ */
 export function lastNumbersOf({ questions }: SettlementPlan): LastNumber[] {
   return questions
     .filter(({ code }) => code === 'last')

@@ -42,7 +42,7 @@ export const { say } = catalog(
   },
 )
 
-/** A refusal whose words the gateway does not have. */
+/** A refusal that carries its own message, because the gateway has no text for it. */
 export class PageProblem extends Error {
   readonly status: number
   readonly sentence: Pick<Sentence, 'code' | 'in'>
@@ -72,7 +72,7 @@ export function numbersRoute(
   })
 }
 
-/** The same route, which answers a {@link PageProblem} with its words. */
+/** Wraps a route, so that it answers a {@link PageProblem} with the problem's own message. */
 export function withPageProblems(route: ExtraRoute): ExtraRoute {
   return {
     ...route,

@@ -5,9 +5,9 @@ import { Ipc, type Message } from './ipc.ts'
 import { PageProblem, say } from './problems.ts'
 import type { Settlement } from './settlement.ts'
 
-/** The reader derives from it how many documents it takes. */
+/** The heap limit of the child process. The file reader derives from it how many documents it accepts. */
 const HEAP_MIB = 384
-/** For one call, and between two calls. */
+/** The time limit for one call, and for the pause between two calls. */
 const LIFE_MS = 15 * 60_000
 const REQUEST_MS = 30_000
 /**
@@ -31,7 +31,7 @@ export class SettlementProcess {
   readonly #child: ChildProcess
   readonly #ipc: Ipc<unknown, never>
   readonly #timer = setTimeout(() => this.end(new PageProblem(422, say('aborted'))), LIFE_MS).unref()
-  /** Set while a call runs. */
+  /** The connection that serves the child's requests. It is set only while a call runs. */
   #cluster: Cluster | undefined
   #usedMs = performance.now()
   #hasEnded = false
@@ -63,7 +63,7 @@ export class SettlementProcess {
       this.end(new PageProblem(422, isFull ? say('outOfMemory', { size: heapMib }) : say('aborted')))
     })
     child.send(start)
-    // It ends with its channel, and must not keep a gateway from stopping.
+    // The child ends when its channel closes, so it need not keep a stopping gateway alive.
     child.unref()
     child.channel?.unref()
   }
@@ -72,7 +72,7 @@ export class SettlementProcess {
     return this.#hasEnded
   }
 
-  /** Zero while a call runs. */
+  /** The time since the last call ended, or zero while a call runs. */
   get idleMs(): number {
     return this.#cluster === undefined ? performance.now() - this.#usedMs : 0
   }

@@ -7,13 +7,13 @@ import { objectIn, textIn, wholeIn } from './fields.ts'
 import { type Caller, numbersRoute, PageProblem, say } from './problems.ts'
 import { SettlementProcess } from './settlement-process.ts'
 
-/** After this silence, a settlement gives way to that of another person. */
+/** The idle time after which another person may replace a settlement. */
 const RESERVED_MS = 120_000
 const MIB = 2 ** 20
-/** It has the names of all files. */
+/** The size limit of the request that starts a settlement. That request has the names of all files. */
 const START_SIZE_MAX = 4 * MIB
 
-/** Upload, plan and apply. A gateway runs one settlement at a time. */
+/** Returns the routes that upload files, make a plan and apply it. A gateway runs one settlement at a time. */
 export function settlementRoutes(): readonly ExtraRoute[] {
   let current: SettlementProcess | undefined
   let isOfTenant = false
@@ -27,7 +27,8 @@ export function settlementRoutes(): readonly ExtraRoute[] {
       const person = await personOf(caller, 'keyUser')
       const start = startIn(await visit.json(START_SIZE_MAX))
       const { isLimited, namespaces } = await caller.rights()
-      // A tenant can only look at a plan. It must not keep the provider from releasing the counters of others.
+      // A tenant's settlement gives way to the provider's at once. A tenant can only view a plan, and must not block
+      // repairs.
       const givesWay = isOfTenant && !isLimited
       if (
         !givesWay &&
@@ -86,7 +87,10 @@ export function settlementRoutes(): readonly ExtraRoute[] {
   ]
 }
 
-/** The nodes check each step too. But an upload costs the member memory, and a plan must not stop half way for lack of a role. */
+/**
+ * Returns the caller's name if they have the role. The members check each step too, but an upload costs memory, and a
+ * plan must not stop halfway for lack of a role.
+ */
 async function personOf(caller: Caller, needs: 'keyUser' | 'admin'): Promise<string> {
   const { name, role } = await caller.principal()
   if (role !== needs && role !== 'admin')

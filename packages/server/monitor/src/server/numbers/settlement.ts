@@ -21,7 +21,7 @@ import { viewOf } from './plan-view.ts'
 import { PageProblem, say } from './problems.ts'
 import { Upload } from './upload.ts'
 
-/** A call of `plan`, with what the one before has wanted. */
+/** The input of one call of `plan`, including the bytes or choices that the previous call asked for. */
 interface PlanInput {
   readonly answers: Answers
   readonly language: Language
@@ -34,9 +34,9 @@ export class Settlement {
   readonly #cluster: Requester
   readonly #start: SettlementStart
   readonly #upload: Upload
-  /** Ends the running call of `plan`. */
+  /** Ends the running call of `plan`, with a request for more input. */
   #pause: ((wanted: Wanted) => void) | undefined
-  /** Gives the next call to the reader. */
+  /** Passes the input of the next call of `plan` to the waiting file reader. */
   #resume: ((input: PlanInput) => void) | undefined
   #documents: Promise<SortedDocuments | undefined> | undefined
   #shown: Parameters<typeof applySettlement>[1] | undefined
@@ -58,14 +58,17 @@ export class Settlement {
     this.#upload.add(chunk)
   }
 
-  /** The facts stay the same, so an answer covers only the numbers that its question has shown. */
+  /**
+   * Returns the plan, or asks for more input. All calls use the same facts, so an answer covers only the numbers that
+   * its question has shown.
+   */
   async plan(input: PlanInput): Promise<PlanView | Wanted> {
     const { answers, language } = input
     const wanted = await new Promise<Wanted | undefined>((resolve, reject) => {
       this.#pause = resolve
       this.#resume?.(input)
       this.#documents ??= this.#read(input)
-      // A closure would keep each chunk in memory until the end.
+      // `bind` is used because a closure would keep each uploaded chunk in memory until the end.
       this.#documents.then(resolve.bind(undefined, undefined), reject)
     })
     if (wanted !== undefined) return wanted
@@ -115,7 +118,7 @@ export class Settlement {
     }
   }
 
-  /** Each call gets `wanted` as its answer, until one has it. */
+  /** Answers each call of `plan` with `wanted`, until a call brings the input that `take` accepts. */
   async #waitFor<T>(wanted: Wanted, take: (input: PlanInput) => T | undefined): Promise<T> {
     for (;;) {
       this.#pause?.(wanted)

@@ -22,7 +22,7 @@ import { type Lost, withBalances } from './balance.ts'
 import { openRows } from './open-rows.ts'
 import { lastNumbersOf } from './plan-view.ts'
 
-/** Names that a field suggests. Any other one can be typed. */
+/** The limit on the names that a field suggests. Any other name can be typed. */
 const NAMES_MAX = 200
 
 export interface NumbersState {

@@ -4,13 +4,16 @@ import { PageProblem, say } from './problems.ts'
 
 const { chunkSize, keptSizeMax } = uploadLimits
 
-/** The files of one list, in a row. They stay in the browser, so their size costs the member neither memory nor disk. */
+/**
+ * The uploaded files of one list, joined end to end. They stay in the browser, so they cost the member no memory or
+ * disk.
+ */
 export class Upload {
   readonly size: number
   readonly #files: readonly { name: string; size: number; start: number; got: number }[]
-  /** Of files that are sent beforehand. */
+  /** The bytes of all files, if they are sent in advance. */
   readonly #whole: Buffer | undefined
-  /** By offset, the oldest first. */
+  /** The cached chunks by their offset, the oldest first. */
   readonly #chunks = new Map<number, Uint8Array>()
   readonly #fetch: (offset: number) => Promise<Uint8Array>
 
