@@ -34,10 +34,11 @@ async function buildOptions() {
   }
 }
 
-/** Throws if one of these built scripts uses an unsupported feature. */
-export function refuseUnsupported(files) {
+/** Throws if one of these built scripts uses an unsupported feature outside of its polyfills. */
+export async function refuseUnsupported(files) {
+  const { banner } = await forOlderBrowsers()
   for (const file of files) {
-    const [found] = unsupported.exec(readFileSync(file, 'utf8')) ?? []
+    const [found] = unsupported.exec(readFileSync(file, 'utf8').replace(banner.js, '')) ?? []
     if (found) throw new Error(`${file} uses ${found}; expected only features of ${JSON.stringify(oldest)}`)
   }
 }

@@ -52,7 +52,7 @@ async function buildPagesOf(name, others) {
     outdir: out,
     format: 'esm',
   })
-  refuseUnsupported(scripts.map(([script]) => join(out, `${script}.js`)))
+  await refuseUnsupported(scripts.map(([script]) => join(out, `${script}.js`)))
   cpSync(join(from, 'icon.svg'), join(out, 'icon.svg'))
   writePage(out, name, 'main')
 }
