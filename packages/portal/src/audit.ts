@@ -6,19 +6,19 @@ import type { Tables } from './store/tables.ts'
 
 /** One action, for the audit. */
 export interface AuditEntry {
-  /** The person's address; `cluster`, `desk` or `service` for programs. */
+  /** The address of the person who acted, or `cluster`, `desk` or `service` for a program. */
   readonly by: string
   readonly action: string
   readonly customer?: string
-  /** The installation, contract or person that it is about. */
+  /** The installation, contract or person that the action was about. */
   readonly target?: string
-  /** Texts, whole numbers, true and false. */
+  /** The details of the action. Their values may be texts, integers and booleans. */
   readonly detail?: Readonly<Record<string, unknown>>
 }
 
 type Line = Tables['audit']
 
-/** Any number; whoever writes the audit holds this lock until the end of the transaction. */
+/** The arbitrary id of the advisory lock that a writer of the audit holds until its transaction ends. */
 const AUDIT_LOCK = 7_301
 
 /**
@@ -88,7 +88,7 @@ function hashOf(
   return createHash('sha256').update(text).digest('hex')
 }
 
-/** The canonical form knows no `undefined`, and only one way to write a letter. */
+/** Prepares a value for canonical JSON, which allows no `undefined` and only one Unicode form of each letter. */
 function written(value: unknown): unknown {
   if (typeof value === 'string') return value.normalize('NFC').replace(/\p{Surrogate}/gu, '\uFFFD')
   if (Array.isArray(value)) return value.map(written)

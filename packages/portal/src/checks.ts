@@ -24,7 +24,7 @@ export const address: Check<string> = (value, field) => {
   throw new FieldError(field, value, 'an address such as ana@example.com')
 }
 
-/** A file as text: several lines are right. */
+/** Returns the check of a field that holds a whole text file, and so may have several lines. */
 export function file(sizeMax: number): Check<string> {
   return (value, field) => {
     const isText =

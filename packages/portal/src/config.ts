@@ -16,12 +16,12 @@ import { type HookEvent, hookEvents } from './service.ts'
 /** The file of `tranca-portal serve`: see docs/vendor-service.md. */
 export interface Config {
   readonly listen: string
-  /** Where customers find the portal. */
+  /** The address at which customers reach the portal. */
   readonly url: string
   readonly vendor: string
   readonly phone: string
   readonly language?: 'pt-BR' | 'en'
-  /** A folder, or `postgres://...`. */
+  /** The place of the store: a folder, or a `postgres://...` address. */
   readonly store: string
   /** The socket of `tranca-vendor sign-agent`. */
   readonly signing: string
@@ -38,7 +38,7 @@ export interface Config {
     readonly secretFile: string
     readonly events?: readonly HookEvent[]
   }[]
-  /** Listens beyond this machine without TLS. */
+  /** True permits listening without TLS on an address that other machines can reach. */
   readonly insecure?: boolean
 }
 

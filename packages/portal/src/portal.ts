@@ -14,9 +14,9 @@ import { openStore } from './store/store.ts'
 const BACKUPS_KEPT = 72
 
 /**
- * The service that a configuration describes, without a server: for commands on the store.
+ * Opens the service that a configuration describes, without its HTTP server, for commands on the store.
  *
- * @param isGuest works beside a service that has the store
+ * @param isGuest true to use the store beside a running service
  */
 export async function openService(
   config: Config,
@@ -53,7 +53,8 @@ export async function startPortal(config: Config, log: Logger): Promise<PortalSe
   const service = await openService(config, log, false)
   const findUnknownKeys = findUnknownKeysOnce(service)
   try {
-    // Before the first cluster asks. If the signing process is not there yet, a round tries again.
+    // Unknown keys are looked for before the first cluster asks. If the signing process is not up yet, a round tries
+    // again.
     await findUnknownKeys().catch((error: unknown) => log.warn(`unknown keys: ${(error as Error).message}`))
     const server = await startServer(service, { listen: config.listen, credentials })
     const { folder, keep = BACKUPS_KEPT } = config.backup ?? {}
@@ -81,8 +82,8 @@ export function postOf({ server, from, user, passwordFile }: NonNullable<Config[
   const secure = protocol === 'smtps:'
   const auth =
     user === undefined ? undefined : { user, pass: passwordFile === undefined ? '' : secretOf(passwordFile) }
-  // Between machines letters with links travel encrypted; a server on this machine may be plain. Debian's servers offer
-  // STARTTLS with a self-signed certificate, which is no worse than plain.
+  // E-mails contain links, so only a mail server on this machine may be used without TLS. Debian's servers offer
+  // STARTTLS with a self-signed certificate, which is no worse than that.
   const mayBePlain = !secure && ['localhost', '127.0.0.1', '[::1]'].includes(host)
   const encryption = mayBePlain ? { tls: { rejectUnauthorized: false } } : { requireTLS: !secure }
   return {

@@ -31,7 +31,7 @@ export function run(
     explain: (error) => {
       const { message: text, stack } = error instanceof Error ? error : new Error(String(error))
       const code = error instanceof Error && 'code' in error ? String(error.code) : 'INTERNAL'
-      // A file that the system cannot read has a cause; all other refusals are about its content.
+      // A file error with a `cause` comes from the system. All other refusals are mistakes in the content.
       const isMistake =
         error instanceof FieldError || (error instanceof FileError && error.cause === undefined)
       const exitCode = isMistake ? 2 : code === 'INTERNAL' ? 6 : 3
@@ -52,7 +52,7 @@ export function createProgram(io: ProgramIo, untilStopped: () => Promise<void>):
     version,
     words: { version: 'show the version', help },
   })
-  // Other fields of a database error hold rows, and with them people's data.
+  // Only some fields of an error are logged, because a database error's other fields hold rows with personal data.
   const err = (error: unknown) =>
     error instanceof Error ? { message: error.message, stack: error.stack } : error
   const log = pino({ serializers: { err } }, { write: (line) => void io.stderr.write(line) })
@@ -122,7 +122,7 @@ export function createProgram(io: ProgramIo, untilStopped: () => Promise<void>):
     .action(async (file: string, { config }: { config: string }) => {
       const { store: place } = readConfig(config)
       if (isServerAddress(place)) {
-        // The address may have a password.
+        // The error does not repeat the store's address, which may contain a password.
         throw new FieldError('store', 'postgres://...', 'a folder: back up a given server with pg_dump')
       }
       await dumpStore(place, resolve(file), log)
@@ -146,7 +146,7 @@ export function createProgram(io: ProgramIo, untilStopped: () => Promise<void>):
         )
       if (existsSync(place)) throw new FieldError('store', place, 'a new folder: move the old one away first')
       const store = await restoreStore(place, resolve(backup))
-      // The backup has the sign-ins, links and tokens of people who were removed since.
+      // All tokens are deleted, because the backup may have sign-ins and links of people who were removed since.
       await store.db.deleteFrom('tokens').execute()
       const { isWhole, lines } = await checkAudit(store.db)
       await store.close()

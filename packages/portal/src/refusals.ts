@@ -29,7 +29,7 @@ export function refusal(
 /** A field of the question that breaks a rule. */
 export { badField as invalid }
 
-/** The same for what a check of shapes refused: its value is written as JSON already. */
+/** Returns the refusal for a `FieldError`, whose value is already written as JSON. */
 export function invalidField({ field: path, value, expected }: FieldError): HttpError {
   const field = path || '(body)'
   return new HttpError(400, 'invalid', `${field} is ${value}, expected ${expected}`, {

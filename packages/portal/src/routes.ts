@@ -19,9 +19,9 @@ type RoutesOf<Table> = {
     : never
 }
 
-/** Every read and every action of the API has its route: the compiler says so. */
+/** The routes of all reads. The compiler checks that none of the API's reads is missing. */
 export type ReadRoutes = RoutesOf<Omit<Reads, 'me'>>
-/** Those that change the sign-in itself are answered by `server/account.ts`. */
+/** The routes of all actions, except those that change the sign-in, which `server/account.ts` answers. */
 export type ActionRoutes = RoutesOf<Omit<Actions, AccountAction>>
 export type AccountAction =
   | 'signIn'

@@ -16,23 +16,23 @@ export interface Service {
 }
 
 export interface Settings {
-  /** Where customers find the portal: `https://licenses.vendor.example`. It stands in letters and authenticator programs. */
+  /** The portal's public address, such as `https://licenses.vendor.example`. E-mails and authenticator apps show it. */
   readonly url: string
   readonly vendor: string
-  /** Whom customers call when the portal does not help. */
+  /** The telephone number that customers call when the portal does not help. */
   readonly phone: string
-  /** Of letters to people whose language is not known. */
+  /** The language of e-mails to people whose own language is not known. */
   readonly language: Language
   /** True if the portal has no mail server configured, so its outgoing e-mails stay queued and are not sent. */
   readonly lacksMail?: boolean
 }
 
-/** A program of the vendor that wants to know what happens. */
+/** A webhook: a program of the vendor that receives the service's events. */
 export interface Hook {
   readonly url: string
-  /** Signs each body: header `Tranca-Signature`, HMAC-SHA256 in hexadecimal. */
+  /** The key that signs each body. The header `Tranca-Signature` has the HMAC-SHA256 in hexadecimal. */
   readonly secret: string
-  /** Empty: all. */
+  /** The events that the webhook receives, or empty for all. */
   readonly events: readonly HookEvent[]
 }
 

@@ -3,16 +3,19 @@ import { sql } from 'kysely'
 import { refusal } from './refusals.ts'
 import type { Tx } from './store/store.ts'
 
-// A form names what it has shown, so that its save does not undo the change of a colleague.
+// Checks against lost updates. A form sends back the version that it showed, so that saving it cannot undo a
+// colleague's change.
 
-/** The version of values that have no counter. */
+/** Returns a digest that serves as the version of values without a version counter. */
 export function digestOf(values: unknown): string {
   return createHash('sha256').update(JSON.stringify(values)).digest('hex').slice(0, 16)
 }
 
 /**
- * @param seen undefined: the caller writes over whatever is there
- * @param now what is there now, for people; its names are those of the audit's details
+ * Refuses a change if the stored value is no longer the one that the caller has seen.
+ *
+ * @param seen the value that the caller saw, or undefined to skip the check
+ * @param now the present values for the message, named as in the audit's details
  * @throws HttpError `changedMeanwhile`
  */
 export function mustBeAsSeen<T extends string | number>(
@@ -29,7 +32,10 @@ export function mustBeAsSeen<T extends string | number>(
   throw refusal('changedMeanwhile', `somebody has changed ${what} meanwhile${shown}`, detail)
 }
 
-/** Until the transaction ends, other writers of this subject wait. A row that does not exist yet cannot be locked. */
+/**
+ * Makes other writers of this subject wait until the transaction ends. Row locks would not cover rows that do not exist
+ * yet.
+ */
 export async function lockWriters(tx: Tx, subject: 'contracts' | 'desk'): Promise<void> {
   await sql`select pg_advisory_xact_lock(hashtext(${subject}))`.execute(tx)
 }

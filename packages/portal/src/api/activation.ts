@@ -10,7 +10,7 @@ export interface VendorServiceAnswer {
 }
 
 export interface KeyNotice extends LackingCluster {
-  /** For `license.vendorPublicKey`: the newest key, and those of the vendor that the cluster accepts now. */
+  /** The file for `license.vendorPublicKey`, with the newest key and the vendor's keys that the cluster accepts now. */
   readonly pem: string
 }
 

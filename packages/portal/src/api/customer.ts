@@ -1,8 +1,8 @@
 import type { CustomerRole, Language } from './person.ts'
 
-/** The pages of a customer. All of them are about the company that was chosen. */
+/** The API of a customer's pages. Every request is about the company that the person has chosen. */
 
-/** `shared`: one cluster for production and development. */
+/** The type of an installation. `shared` is one cluster for both production and development. */
 export type InstallationType = 'production' | 'homologation' | 'development' | 'shared'
 
 /**
@@ -26,32 +26,32 @@ export interface Installation {
   readonly contractUntil: string
   /** The time zone of its contract. */
   readonly utcOffsetMinutes: number
-  /** Clones of its hardlock. */
+  /** The count of clones of the installation's hardlock. */
   readonly clones: number
-  /** Absent: it has not been activated. */
+  /** The name of the installation's cluster. Absent until it is activated. */
   readonly cluster?: string
   readonly version?: string
   readonly lastRefreshMs?: number
-  /** What the last failed attempt was refused for. */
+  /** The time and the cause of the last refusal of a request from its cluster. */
   readonly lastRefusal?: { readonly atMs: number; readonly type: string }
   /** The last valid day of the authorization that its cluster has. */
   readonly validUntil?: string
   readonly serial?: number
-  /** Since then its cluster asks for authorizations and installs none. */
+  /** The time since which its cluster has requested authorizations without installing any. */
   readonly missedSinceMs?: number
   /** Units that are distributed to it, of all counted products. */
   readonly units: number
-  /** The same by product: users, cores and connections do not add up. */
+  /** The distributed units by product, because users, cores and connections cannot be added up. */
   readonly products: readonly { readonly product: number; readonly name: string; readonly units: number }[]
   readonly emergency: EmergencyQuota
   readonly revoked?: { readonly reason: string; readonly atMs: number }
   /** The two clusters that use the id. */
   readonly rivals?: readonly Rival[]
-  /** The id was given up, and its cluster still has units. */
+  /** The units that its cluster still has, although the installation's id was given up. */
   readonly held?: HeldUnits
-  /** When its cluster asked for more, though the id was given up: it is not gone. */
+  /** When its cluster last requested an authorization after the id was given up, which shows that it still runs. */
   readonly heardMs?: number
-  /** What sites of its cluster had from it at the last refresh. */
+  /** The units that its cluster had lent to sites at the last refresh. */
   readonly lent?: readonly {
     readonly site: string
     readonly product: number
@@ -60,17 +60,17 @@ export interface Installation {
   }[]
 }
 
-/** Units that nobody else gets before the last day of an authorization. */
+/** Units that a given-up installation still holds. Nobody else gets them until its authorization has ended. */
 export interface HeldUnits {
   readonly units: number
   readonly until: string
 }
 
-/** What happens to the units if the id is given up without its cluster. */
+/** What happens to an installation's units if the customer gives up its id without the cluster's confirmation. */
 export interface Loss {
-  /** How many more times in these twelve months they are free at once. */
+  /** How many more times in these twelve months the units of a lost cluster become free at once. */
   readonly left: number
-  /** What the cluster has now; absent: nothing, so this does not count. */
+  /** The units that the cluster has now. If it has none, this field is absent and the loss does not count. */
   readonly held?: HeldUnits
 }
 
@@ -80,9 +80,9 @@ export interface LackingCluster {
   readonly alias: string
   readonly customer: string
   readonly customerName: string
-  /** The keys that it accepts; empty: not known. */
+  /** The ids of the vendor's keys that the cluster accepts, or empty if they are not known. */
   readonly keyIds: readonly string[]
-  /** It accepts no key of the signing process. */
+  /** True if the cluster accepts none of the signing process's keys. */
   readonly isCutOff: boolean
   readonly remedy: KeyRemedy
 }
@@ -95,35 +95,35 @@ export interface LackingCluster {
 export type KeyRemedy = 'none' | 'configure'
 
 export interface Rival {
-  /** What `resolveDuplicate` wants. */
+  /** The value that chooses this cluster in `resolveDuplicate`. */
   readonly rival: string
-  /** Its name and the addresses of its members. */
+  /** The cluster's name and the addresses of its members. */
   readonly cluster: string
-  /** `tranca key show` and the monitor of this cluster show the same. */
+  /** A mark that identifies the cluster. `tranca key show` and its monitor show the same one. */
   readonly mark: string
-  /** Its last attempt. */
+  /** The time of the cluster's last request. */
   readonly lastContactMs: number
 }
 
 export interface EmergencyQuota {
   readonly used: number
   readonly left: number
-  /** The first day on which one more is free, if none is left. */
+  /** If no emergency key is left, the first day on which one is available again. */
   readonly next?: string
 }
 
-/** Shown once: the code is not stored. */
+/** A new installation with its one-time code. The code is shown only once, because it is not stored. */
 export interface NewInstallation {
   readonly id: string
   readonly code: string
   readonly codeUntilMs: number
-  /** The line for the cluster: `tranca activate TR-...`. */
+  /** The command that activates the cluster: `tranca activate TR-...`. */
   readonly command: string
   /** Units that are distributed to it, of all counted products. */
   readonly units: number
 }
 
-/** One column of the grid: units of one kind in one installation. */
+/** One column of the grid of licenses: the production or development units of one installation. */
 export interface ShareColumn {
   readonly installation: string
   readonly alias: string
@@ -142,19 +142,24 @@ export interface LicenseRow {
   readonly installed: readonly (number | null)[]
   /** For each column that gets less than its share at its next refresh: what it gets, and who holds the rest. */
   readonly waiting: readonly (Waiting | null)[]
-  /** So many were distributed before the contract became smaller. The shares have shrunk in proportion. */
+  /** The units that were distributed before the contract became smaller. The shares have shrunk in proportion. */
   readonly reducedFrom?: number
-  /** Units that a cluster has by an older authorization, for each column: they are bound until it refreshes, or until the day. */
+  /**
+   * For each column, the units that its cluster still holds by an older authorization. They stay bound until it
+   * refreshes, or through the day `until`.
+   */
   readonly bound: readonly ({ readonly units: number; readonly until: string } | null)[]
   readonly distributed: number
   readonly free: number
-  /** Homologation gets as many as production, without being counted. */
+  /**
+   * The units of each homologation installation. They equal those of production, and do not count against the contract.
+   */
   readonly homologation: number
 }
 
 export interface Waiting {
   readonly units: number
-  /** Each of them frees its units with its next refresh, or after the day. */
+  /** The installations that hold the missing units. Each frees them with its next refresh, or after the day `until`. */
   readonly holders: readonly { readonly alias: string; readonly until: string }[]
 }
 
@@ -185,11 +190,11 @@ export interface ContractChoice {
 export interface Licenses {
   readonly contracts: readonly ContractChoice[]
   readonly contract: ContractChoice
-  /** Goes back with `distribute`. */
+  /** The version of the contract, which the action `distribute` sends back. */
   readonly version: number
   readonly columns: readonly ShareColumn[]
   readonly rows: readonly LicenseRow[]
-  /** Installations of type homologation. They have no column: each gets `homologation` of each row. */
+  /** The homologation installations. They have no column, because each gets the `homologation` units of every row. */
   readonly homologations: readonly { readonly installation: string; readonly alias: string }[]
   /** Installations that were given up, and whose clusters still have units. */
   readonly gone: readonly (HeldUnits & { readonly installation: string; readonly alias: string })[]
@@ -198,7 +203,7 @@ export interface Licenses {
   readonly wholeContract?: { readonly installation: string; readonly alias: string }
   /** The installations that `distribute` accepts as `wholeContractTo`. Absent: none. */
   readonly wholeContractFor?: readonly { readonly installation: string; readonly alias: string }[]
-  /** Units for a time that has not ended. They are not in the rows. Absent: none. */
+  /** The extra units whose period has not ended. The rows do not include them. Absent if there are none. */
   readonly extraUnits?: readonly {
     readonly product: number
     readonly name: string
@@ -219,7 +224,7 @@ export interface Eula {
 
 export interface EulaState {
   readonly eula?: Eula
-  /** Of the customer's answer. Goes back with `acceptEula` and `declineEula`. */
+  /** The version of the customer's answer, which `acceptEula` and `declineEula` send back. */
   readonly version?: string
   readonly acceptance?: {
     readonly by: string
@@ -229,9 +234,9 @@ export interface EulaState {
     readonly employees?: number
   }
   readonly mayAccept: boolean
-  /** Who can accept. */
+  /** The administrators who can accept the terms of use. */
   readonly administrators: readonly string[]
-  /** Until then, refreshes go on without acceptance. */
+  /** The time until which clusters can refresh although the terms are not accepted. */
   readonly graceUntilMs?: number
 }
 
@@ -242,7 +247,9 @@ export interface PortalPerson {
   readonly state: 'invited' | 'active'
   readonly lastSignInMs?: number
   readonly secondFactor: boolean
-  /** Tells this second factor from a later one. `resetSecondFactor` names it as `seen`. */
+  /**
+   * An id that distinguishes the person's second factor from a later one. `resetSecondFactor` sends it back as `seen`.
+   */
   readonly factor?: string
 }
 
@@ -258,7 +265,10 @@ export interface UsageRow {
   readonly denied: number
   /** The units that refused users and machines lacked. */
   readonly lacking: number
-  /** Of the installation; `homologation` also for such sessions in another one. No contract counts these rows. */
+  /**
+   * The installation's type, or `homologation` for homologation sessions in another installation. No contract counts
+   * homologation.
+   */
   readonly type: InstallationType
   /** Refusals by cause. */
   readonly causes: Readonly<Record<string, number>>
@@ -274,13 +284,13 @@ export interface UsageRow {
 
 /** An hour of the week with refusals in more than one week. */
 export interface Shortage {
-  /** 0 Sunday. */
+  /** The day of the week, from 0 for Sunday. */
   readonly weekday: number
-  /** The hour's begin, at the place of the contract; absent: the cluster has sent only days. */
+  /** The start of the hour in the contract's time zone. Absent if the cluster has reported only whole days. */
   readonly hour?: number
   /** The most refusals in such an hour. */
   readonly units: number
-  /** The first day. */
+  /** The first day on which this hour had refusals. */
   readonly since: string
 }
 
@@ -295,11 +305,11 @@ export interface Demand {
   readonly causes: Readonly<Record<string, number>>
   /** Units with which 99 % of the hours with use would have had no refusal. */
   readonly neededFor99: number
-  /** How many hours needed so many units, the fewest units first. */
+  /** For each number of units, how many hours needed that number. The fewest units come first. */
   readonly needs: readonly { readonly units: number; readonly hours: number }[]
-  /** When units are short again and again. */
+  /** The hour of the week in which units are repeatedly short. */
   readonly shortage?: Shortage
-  /** Its use in homologation, which is no demand; absent: none. */
+  /** The product's use in homologation, which does not count as demand. Absent if there was none. */
   readonly homologation?: { readonly peak: number; readonly denied: number }
   /** Each day with use, the earliest first. `denied`: the units that were lacking. */
   readonly days: readonly { readonly day: string; readonly peak: number; readonly denied: number }[]
@@ -334,7 +344,7 @@ export interface KeyDownload {
   readonly day?: string
   readonly number?: number
   readonly validUntil?: string
-  /** Products of which it gets less than its share now. */
+  /** The products of which the key has fewer units than the installation's share. */
   readonly waiting?: readonly number[]
   /** The order has this later `validFrom`, but its terms and this key apply from today. */
   readonly orderedFrom?: string
@@ -348,17 +358,17 @@ export interface OwnRequest {
   readonly atMs: number
   readonly state: 'open' | 'done' | 'refused'
   readonly answer?: string
-  /** On the last one of a list that is cut: how many earlier ones there are. */
+  /** On the last entry of a shortened list, the count of earlier entries that were left out. */
   readonly earlier?: number
 }
 
 export interface History {
-  /** On the last one of a list that is cut: how many earlier ones there are. */
+  /** On the last entry of a shortened list, the count of earlier entries that were left out. */
   readonly earlier?: number
   readonly atMs: number
   readonly by: string
   readonly action: string
-  /** The installation, contract or person that it is about. */
+  /** The installation, contract or person that the action was about. */
   readonly target?: string
   readonly detail: Readonly<Record<string, unknown>>
 }
@@ -370,7 +380,7 @@ type SeenInstallation = { readonly installation: string; readonly seen?: string 
 
 export interface CustomerReads {
   readonly eula: { readonly question: { readonly language?: Language }; readonly answer: EulaState }
-  /** Without `contract`: the first one of the company. */
+  /** The distribution of one contract's units. Without `contract`, the company's first contract is read. */
   readonly licenses: { readonly question: { readonly contract?: string }; readonly answer: Licenses }
   readonly installations: {
     readonly question: Nothing
@@ -379,7 +389,7 @@ export interface CustomerReads {
   readonly installation: {
     readonly question: { readonly installation: string }
     readonly answer: Installation & {
-      /** An action on the installation names it as `seen`. */
+      /** The revision of the installation, which an action on it sends back as `seen`. */
       readonly revision: string
       readonly history: readonly History[]
       readonly loss: Loss
@@ -400,7 +410,7 @@ export interface CustomerReads {
     readonly answer: {
       readonly installations: readonly Installation[]
       readonly issued: readonly EmergencyEntry[]
-      /** Whom to call when none is left. */
+      /** The telephone number to call when no emergency key is left. */
       readonly phone: string
     }
   }
@@ -421,7 +431,10 @@ export interface CustomerReads {
 }
 
 export interface CustomerActions {
-  /** `choices`: the optional lines by id. `language`: as in the read `eula` that showed the text; the copy has that text. */
+  /**
+   * Accepts the terms of use. `choices` has the optional lines by id. `language` is that of the text that was shown,
+   * and the person gets a copy of that text.
+   */
   readonly acceptEula: {
     readonly question: {
       readonly eula: string
@@ -436,7 +449,10 @@ export interface CustomerActions {
     readonly question: { readonly eula: string; readonly version?: string; readonly language?: Language }
     readonly answer: EulaState
   }
-  /** Only the cells that change. `preview` answers the same and changes nothing. */
+  /**
+   * Sets the shares of the named cells, and keeps all others. With `preview`, it gives the same answer and changes
+   * nothing.
+   */
   readonly distribute: {
     readonly question: {
       readonly contract: string
@@ -487,7 +503,7 @@ export interface CustomerActions {
     readonly question: SeenInstallation
     readonly answer: Installation
   }
-  /** The other cluster is refused from now on. */
+  /** Chooses one of two clusters that use the same id. The other one is refused from now on. */
   readonly resolveDuplicate: {
     readonly question: SeenInstallation & { readonly keep: string }
     readonly answer: Installation
@@ -497,9 +513,9 @@ export interface CustomerActions {
     readonly answer: KeyDownload & { readonly quota: EmergencyQuota }
   }
   /**
-   * For a cluster without network: the text of the file that `tranca request` wrote, or the installation and the code that it
-   * showed, if no file may leave the place. A QR code opens `/portal/offline#ID/CODE`. The answer is a file for
-   * `tranca key install`.
+   * Renews a cluster without network, and returns a file for `tranca key install`. The question has the text of the
+   * file that `tranca request` wrote. If no file may leave the site, it has the installation and the code that the
+   * command showed. A QR code opens `/portal/offline#ID/CODE`.
    */
   readonly offlineRequest: {
     readonly question: { readonly request: string } | { readonly installation: string; readonly code: string }
@@ -535,7 +551,7 @@ export interface CustomerActions {
     readonly question: { readonly kind: 'units' | 'contact'; readonly text: string }
     readonly answer: OwnRequest
   }
-  /** The signed term, as a file in base64. */
+  /** Uploads a signed term of responsibility, as a file in base64. */
   readonly sendTerm: {
     readonly question: {
       readonly reference: string
@@ -549,7 +565,7 @@ export interface CustomerActions {
 }
 
 export interface CustomerLists {
-  /** Filters `product`, `installation`, `day`. The query `days` is 30, 90 (default) or 365. */
+  /** The daily use, with the filters `product`, `installation` and `day`. The query `days` is 30, 90 (default) or 365. */
   readonly usage: UsageRow
   /** The products of the read `demand`, with the same query `days`. */
   readonly demand: Demand

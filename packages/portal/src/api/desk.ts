@@ -25,7 +25,7 @@ export interface CustomerRow {
   readonly salesman: string
   readonly contracts: number
   readonly installations: number
-  /** The worst state of its installations; absent: it has none. */
+  /** The worst state of the customer's installations. Absent if it has none. */
   readonly worst?: InstallationState
   readonly eula: 'accepted' | 'pending' | 'none'
 }
@@ -34,7 +34,7 @@ export interface ContractItem {
   readonly id: number
   readonly quantity?: number
   readonly overdraft?: number
-  /** Units for a time. An import without this field keeps them. */
+  /** Extra units for limited periods. An import without this field keeps the stored ones. */
   readonly extraUnits?: readonly {
     readonly quantity: number
     readonly validFrom: string
@@ -45,12 +45,12 @@ export interface ContractItem {
 export interface DeskContract extends ContractChoice {
   readonly customer: string
   readonly customerName: string
-  /** Only an order sets `limitPerHost` and `capacity`. */
+  /** The products of the contract. Only an order can set their `limitPerHost` and `capacity`. */
   readonly products: readonly (ContractItem & {
     readonly limitPerHost?: number
     readonly capacity?: Readonly<Record<string, number>>
   })[]
-  /** Units of counted products: contracted, distributed. */
+  /** The contracted units of all counted products together. */
   readonly contracted: number
   readonly distributed: number
   /** Products with more units distributed than contracted: the contract became smaller. */
@@ -60,7 +60,7 @@ export interface DeskContract extends ContractChoice {
 export interface DeskInstallation extends Installation {
   readonly customer: string
   readonly customerName: string
-  /** Clones of its hardlock. */
+  /** The count of clones of the installation's hardlock. */
   readonly clones: number
   /** Largest part of a contracted product in use within 7 days, in percent. */
   readonly peakPercent?: number
@@ -96,12 +96,12 @@ export interface Case {
   readonly customerName: string
   readonly installation?: string
   readonly alias?: string
-  /** Figures for the sentence of the page, by kind: see `server/cases.ts`. */
+  /** The values for the sentence that describes the case. `desk/cases.ts` lists them for each kind. */
   readonly facts: Readonly<Record<string, string | number>>
   readonly sinceMs: number
-  /** Who works on it. */
+  /** The person who works on the case. */
   readonly with?: string
-  /** Goes back with `closeCase`, as `seen`. */
+  /** The revision of the case, which `closeCase` sends back as `seen`. */
   readonly revision: string
 }
 
@@ -119,7 +119,7 @@ export interface MailRow {
   readonly id: number
   readonly to: string
   readonly template: string
-  /** `outdated`: it was no longer due when a mail server could take it. */
+  /** The state of the e-mail. `outdated` means that it was no longer due when a mail server could take it. */
   readonly state: 'waiting' | 'sent' | 'failed' | 'outdated'
   readonly tries: number
   readonly error?: string
@@ -142,7 +142,7 @@ export interface AuditRow {
 }
 
 export interface CustomerCase extends CustomerRow {
-  /** Goes back with `mergeCustomers`. */
+  /** The revision of the customer, which `mergeCustomers` sends back. */
   readonly revision: string
   readonly companies: readonly { readonly taxId: string; readonly name: string }[]
   /** The size of the company, if the customer has agreed to tell it. */
@@ -155,7 +155,7 @@ export interface CustomerCase extends CustomerRow {
 
 /** A contract with the distribution of its units. */
 export interface ContractDetails extends DeskContract {
-  /** Goes back with `importContracts` of this contract alone. */
+  /** The version of the contract, which `importContracts` sends back when it imports only this contract. */
   readonly version: string
   readonly taxId: string
   readonly salesman: string
@@ -229,11 +229,14 @@ export interface DeskEula {
 }
 
 export interface SigningKey {
-  /** The id of the key that has signed it as its successor. */
+  /** The id of the earlier key that has signed this one as its successor. */
   readonly succeeds?: string
   readonly keyId: string
   readonly sinceMs: number
-  /** `earlier`: signs for clusters that lack the newest key. `unknown`: the signing process does not answer. */
+  /**
+   * The key's role. An `earlier` key signs for clusters that lack the newest. `unknown` means that the signing process
+   * does not answer.
+   */
   readonly state: 'signs' | 'earlier' | 'retired' | 'unknown'
   readonly publicKey: string
 }
@@ -268,7 +271,7 @@ export interface DeskReads {
   readonly deskInstallation: {
     readonly question: { readonly installation: string }
     readonly answer: DeskInstallation & {
-      /** A supervisor's action names it as `seen`. */
+      /** The revision of the installation, which a supervisor's action sends back as `seen`. */
       readonly revision: string
       readonly history: readonly History[]
     }
@@ -297,7 +300,7 @@ export interface DeskReads {
       /** The first 1,000 clusters that lack the newest key, the most urgent first. */
       readonly lacking: readonly LackingCluster[]
       readonly lackingCount: number
-      /** Those of them that follow by themselves. */
+      /** The count of the lacking clusters that will follow to the newest key by themselves. */
       readonly followingCount: number
     }
   }
@@ -310,7 +313,7 @@ export interface DeskReads {
         readonly role: DeskRole
         /** True until the person has chosen a password. */
         readonly isInvited?: boolean
-        /** Tells this second factor from a later one; absent: the person has none. */
+        /** An id that distinguishes the person's second factor from a later one. Absent if the person has none. */
         readonly factor?: string
       }[]
     }
@@ -332,7 +335,7 @@ export interface DeskActions {
     }
     readonly answer: CustomerRow
   }
-  /** Everything of `from` goes to `into`. `seen` has the `revision` of both. */
+  /** Moves everything of the customer `from` to the customer `into`. `seen` has the `revision` of both. */
   readonly mergeCustomers: {
     readonly question: {
       readonly from: string
@@ -341,7 +344,7 @@ export interface DeskActions {
     }
     readonly answer: CustomerRow
   }
-  /** By telephone: `proof` says how the caller was recognized. */
+  /** Names a customer's administrator on a request by telephone. `proof` says how the caller was identified. */
   readonly setFirstAdministrator: {
     readonly question: {
       readonly customer: string
@@ -351,7 +354,9 @@ export interface DeskActions {
     }
     readonly answer: PortalPerson
   }
-  /** For somebody who has left a customer; only a program removes its last administrator. `proof` says who asked. */
+  /**
+   * Removes a person who has left a customer. Only a program can remove the last administrator. `proof` says who asked.
+   */
   readonly removeCustomerPerson: {
     readonly question: {
       readonly customer: string
@@ -365,14 +370,14 @@ export interface DeskActions {
     readonly question: {
       readonly contracts: readonly ImportedContract[]
       readonly preview?: boolean
-      /** A product without `overdraft` keeps the one that it has. */
+      /** If true, a product without `overdraft` keeps the stored one. */
       readonly keepOverdraft?: boolean
-      /** Of the preview of the same contracts, or of the read `contract`. */
+      /** The version from the preview of the same contracts, or from the read `contract`. */
       readonly version?: string
     }
     readonly answer: {
       readonly changes: readonly ContractChange[]
-      /** Of the contracts before these changes. */
+      /** The version of the contracts before these changes. */
       readonly version: string
     }
   }
@@ -410,12 +415,12 @@ export interface DeskActions {
     }
     readonly answer: KeyDownload
   }
-  /** The cluster of an id that was given up is gone: its units are free now. Supervisors only. */
+  /** Confirms that the cluster of a given-up id is gone, which frees its units. Supervisors only. */
   readonly confirmLoss: {
     readonly question: { readonly installation: string; readonly reason: string; readonly seen?: string }
     readonly answer: DeskInstallation
   }
-  /** The id may be activated again, by any cluster, with the new code. */
+  /** Lets any cluster activate the id again, and returns the new one-time code. */
   readonly unblock: {
     readonly question: { readonly installation: string; readonly reason: string; readonly seen?: string }
     readonly answer: { readonly code: string; readonly codeUntilMs: number }
@@ -429,12 +434,12 @@ export interface DeskActions {
     }
     readonly answer: KeyDownload & { readonly quota: EmergencyQuota }
   }
-  /** One more emergency key in these three months. Supervisors only. */
+  /** Allows an installation one more emergency key in these three months. Supervisors only. */
   readonly raiseEmergency: {
     readonly question: { readonly installation: string; readonly reason: string; readonly seen?: string }
     readonly answer: DeskInstallation
   }
-  /** `seen`: the address of the person who has it, or `none`. */
+  /** Assigns a case to the caller. `seen` is the address of the person who has it now, or `none`. */
   readonly takeCase: {
     readonly question: { readonly id: string; readonly seen?: string }
     readonly answer: undefined
@@ -443,9 +448,12 @@ export interface DeskActions {
     readonly question: { readonly id: string; readonly answer: string; readonly seen?: string }
     readonly answer: undefined
   }
-  /** A catalog that would stop refreshes is `invalid`. The refusal has their `count`, and the first 100 `contracts`. */
+  /**
+   * Publishes a catalog. One that would stop the refreshes of contracts is refused as `invalid`, with their `count` and
+   * the first 100 `contracts`.
+   */
   readonly publishCatalog: {
-    /** `version`: of the catalog in force; 0: the sample. */
+    /** `version` is that of the catalog in force, or 0 for the sample catalog. */
     readonly question: { readonly text: string; readonly preview?: boolean; readonly version?: number }
     readonly answer: {
       readonly changes: readonly string[]
@@ -457,7 +465,7 @@ export interface DeskActions {
     readonly question: {
       readonly version: string
       readonly fromMs: number
-      /** The terms ask for the usage log: a customer whose cluster sends none for 30 days gets a letter. */
+      /** True if the terms require the usage log. A customer whose cluster sends none for 30 days gets an e-mail. */
       readonly needsUsage?: boolean
       readonly texts: readonly {
         readonly language: string
@@ -482,7 +490,7 @@ export interface DeskActions {
     }
     readonly answer: undefined
   }
-  /** Two clusters use the id, and the customer does not choose. */
+  /** Chooses one of two clusters that use the same id, for a customer who does not choose. */
   readonly settleDuplicate: {
     readonly question: {
       readonly installation: string
@@ -507,7 +515,10 @@ export interface DeskActions {
     readonly question: { readonly email: string; readonly mail?: number }
     readonly answer: { readonly link: string; readonly untilMs: number }
   }
-  /** For somebody who has lost the telephone: all sign-ins end, and the next one sets up a new second factor. */
+  /**
+   * Resets the second factor of a person who has lost the telephone. All their sign-ins end, and the next one sets up a
+   * new factor.
+   */
   readonly resetSecondFactor: {
     readonly question: { readonly email: string; readonly proof: string; readonly seen?: string }
     readonly answer: undefined

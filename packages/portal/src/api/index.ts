@@ -63,7 +63,7 @@ export type RefusalType =
   | 'noContract'
   /** 403: an administrator must accept the terms of use first. */
   | 'eulaPending'
-  /** 404. */
+  /** 404: the requested thing does not exist. */
   | 'unknown'
   /** 409: more units than the contract has: `field`, `value`, `expected`. */
   | 'contractExceeded'
@@ -76,7 +76,7 @@ export type RefusalType =
   /** 409: the contract is of the old kind: its units cannot be distributed. */
   | 'legacyContract'
   | 'linkEnded'
-  /** 409: about devices: see docs/hardlock.md. */
+  /** 409: this type and the next four are about hardlocks: see docs/hardlock.md. */
   | 'noHardlock'
   | 'termMissing'
   | 'deviceKnown'

@@ -1,8 +1,13 @@
-/** Signing in, and one's own account. */
+/** The API for signing in, and for a person's own account. */
 
-/** In one customer: `administrator` accepts terms and distributes, `technical` activates and takes emergency keys. */
+/**
+ * A person's role at one customer. An `administrator` accepts terms and distributes units. A `technical` person
+ * activates clusters and takes emergency keys.
+ */
 export type CustomerRole = 'administrator' | 'technical' | 'reader'
-/** At the vendor: `clerk` works within the contracts, `supervisor` beyond them. */
+/**
+ * A person's role at the vendor. A `clerk` acts within the limits of contracts, and a `supervisor` may go beyond them.
+ */
 export type DeskRole = 'clerk' | 'supervisor' | 'reader'
 export type Language = 'pt-BR' | 'en'
 
@@ -31,11 +36,11 @@ export interface Invitation {
 /** A contract that ends within 60 days, or has ended in the last 60. */
 export interface ContractEnd {
   readonly contract: string
-  /** Its last day. */
+  /** The last day of the contract. */
   readonly until: string
-  /** With today: 1 on the last day, 0 or less after it. */
+  /** The days left, including today: 1 on the last day, and 0 or less after it. */
   readonly days: number
-  /** Whom to call. */
+  /** The telephone number to call for a renewal. */
   readonly phone: string
 }
 
@@ -45,7 +50,7 @@ export interface Me {
   readonly language: Language
   /** The time of the server. */
   readonly atMs: number
-  /** Goes into the header `Tranca-Page` of every action. */
+  /** The token that every action must send in the header `Tranca-Page`. */
   readonly page: string
   readonly secondFactor: 'on' | 'off' | 'needed'
   readonly desk?: DeskRole
@@ -53,9 +58,9 @@ export interface Me {
   /** The company whose pages are shown; absent: none was chosen yet. */
   readonly company?: CompanyChoice
   readonly invitations: readonly Invitation[]
-  /** The terms of use wait for an answer of this customer. */
+  /** True if this customer has not yet accepted the terms of use. */
   readonly eulaPending: boolean
-  /** Of this customer, the earliest first; absent: none. */
+  /** The customer's contracts that end soon or have just ended, the earliest first. Absent if there are none. */
   readonly contractEnds?: readonly ContractEnd[]
   /** True if the service has no mail server, and so sends no e-mail. Absent if it has one. */
   readonly lacksMail?: boolean
@@ -66,7 +71,7 @@ export interface PersonReads {
 }
 
 export interface PersonActions {
-  /** Without `code` first; with it after `codeNeeded`. */
+  /** Signs a person in. Ask without `code` first, and again with it after the refusal `codeNeeded`. */
   readonly signIn: {
     readonly question: { readonly email: string; readonly password: string; readonly code?: string }
     readonly answer: Me
@@ -78,18 +83,24 @@ export interface PersonActions {
     readonly answer: undefined
   }
   readonly chooseLanguage: { readonly question: { readonly language: Language }; readonly answer: undefined }
-  /** `uri` is `otpauth://...`, `qr` the same as an SVG. It counts after `confirmSecondFactor`. */
+  /**
+   * Creates a second factor, which counts after `confirmSecondFactor`. `uri` is `otpauth://...`, and `qr` is its QR
+   * code as SVG.
+   */
   readonly beginSecondFactor: {
     readonly question: Record<never, string>
     readonly answer: { readonly secret: string; readonly uri: string; readonly qr: string }
   }
   readonly confirmSecondFactor: { readonly question: { readonly code: string }; readonly answer: Me }
-  /** For `tranca-vendor` and other programs of the desk: `Authorization: Bearer TOKEN`. Shown once, valid for a year. */
+  /**
+   * Creates a token for `tranca-vendor` and other programs of the desk, which send `Authorization: Bearer TOKEN`. It is
+   * shown once, and is valid for a year.
+   */
   readonly makeToken: {
     readonly question: Record<never, string>
     readonly answer: { readonly token: string }
   }
-  /** Always succeeds, whether the address is known or not: an e-mail with a link is queued. */
+  /** Queues an e-mail with a link for a new password. It answers the same whether the address is known or not. */
   readonly forgotPassword: {
     readonly question: { readonly email: string }
     /** `lacksMail`: the service has no mail server, so the e-mail stays in the queue. */
@@ -97,7 +108,10 @@ export interface PersonActions {
   }
   /** Refuses the token of a link that was used or is too old, as `setPassword` would. It changes nothing. */
   readonly checkLink: { readonly question: { readonly token: string }; readonly answer: undefined }
-  /** With the token of the link `/portal/password?token=...`, from an invitation or after `forgotPassword`. */
+  /**
+   * Sets a password with the token of the link `/portal/password?token=...`, from an invitation or from
+   * `forgotPassword`.
+   */
   readonly setPassword: {
     readonly question: { readonly token: string; readonly password: string }
     readonly answer: { readonly email: string }

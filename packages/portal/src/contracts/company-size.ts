@@ -4,7 +4,10 @@ import type { Eula } from '../api/index.ts'
 export const COMPANY_SIZE = 'companySize'
 export const EMPLOYEES_MAX = 10_000_000
 
-/** The optional lines of terms. That about the size of the company is always there, in the vendor's words if it has any. */
+/**
+ * Returns the optional lines of the terms of use. The line about the company's size is always included, in the vendor's
+ * wording if there is one.
+ */
 export function optionalLines(lines: Eula['optional'], text: string): Eula['optional'] {
   return lines.some(({ id }) => id === COMPANY_SIZE) ? lines : [...lines, { id: COMPANY_SIZE, text }]
 }

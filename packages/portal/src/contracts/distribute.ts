@@ -96,7 +96,10 @@ async function chooseWholeContract(tx: Tx, contract: StoredContract, installatio
   await giveWholeContract(tx, contract, holder)
 }
 
-/** The cells that are not named keep the shares that the grid shows, also if these have shrunk with the contract. */
+/**
+ * Stores the new shares of one product. Cells that are not named keep the shares that the grid shows, even if these
+ * have shrunk with the contract.
+ */
 async function distributeProduct(tx: Tx, contract: StoredContract, id: number, cells: Cells) {
   const { installations } = contract
   const product = contract.products.find((one) => one.id === id)

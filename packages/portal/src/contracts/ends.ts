@@ -3,7 +3,7 @@ import { CONTRACT_WARN_DAYS } from '@tranca/vendor/internal'
 import { daysUntil } from '../installations/state.ts'
 import type { Service } from '../service.ts'
 
-/** For so many days after its end, a contract is still news. */
+/** For how many days after its end a contract is still listed as having ended. */
 const ENDED_DAYS = 60
 
 /** The contracts that end soon or have just ended, and on which a cluster depends; the earliest first. */

@@ -14,7 +14,7 @@ import { textsOf } from '../texts/index.ts'
 import { digestOf, mustBeAsSeen } from '../versions.ts'
 import { COMPANY_SIZE, EMPLOYEES_MAX, optionalLines } from './company-size.ts'
 
-/** Refreshes go on for this time after new terms of use are in force. */
+/** How long clusters can still refresh after new terms of use have come into force. */
 const GRACE_MS = 30 * 86_400_000
 const CHOICES_MAX = 32
 
@@ -61,9 +61,9 @@ export function currentEula(db: Db, nowMs: number) {
 }
 
 /**
- * Whether a customer must accept terms of use first.
+ * Returns true if a customer must accept the terms of use first.
  *
- * @param hasGrace a cluster that works goes on for 30 days; a new one waits
+ * @param hasGrace true for a running cluster, which may go on for 30 days
  */
 export async function isEulaPending(
   db: Db,
@@ -196,7 +196,7 @@ async function answerEula(
     mustBeAsSeen('the answer to the terms', 'version', version, await answerVersion(tx, id, customer), {
       email: stored?.email,
     })
-    // Only the last answer has the number, and neither audit nor e-mail: withdrawn consent leaves nothing behind.
+    // The number of employees is kept only in the last answer, so that withdrawn consent leaves nothing behind.
     await tx.updateTable('acceptances').set({ employees: null }).where('customer', '=', customer).execute()
     const acceptance = { ...given, atMs: now(), address, agent, choices: json(choices) }
     await tx

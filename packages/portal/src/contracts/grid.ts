@@ -41,7 +41,11 @@ export function gridOf(
   }
 }
 
-/** @param cells for each column: the place of its installation, and whether it is the first column of that one */
+/**
+ * Returns the grid's row of one product.
+ *
+ * @param cells for each column, the index of its installation, and whether it is that installation's first column
+ */
 function rowOf(
   contract: StoredContract,
   product: StoredContract['products'][number],

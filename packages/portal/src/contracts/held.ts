@@ -6,7 +6,7 @@ import { sharersOf } from './shares.ts'
 /** Units that a cluster may be using, by an authorization that is still valid. */
 export interface Held {
   readonly units: Readonly<Record<string, number>>
-  /** The last day of the authorization that gives most. */
+  /** For each product, the last day of the authorization that gives the most units. */
   readonly until: Readonly<Record<string, string>>
 }
 

@@ -77,7 +77,7 @@ export const licenseActions: Pick<ActionRoutes, 'distribute'> = {
   },
 }
 
-/** Takes the changes back, and keeps the answer. */
+/** Thrown to roll a preview's transaction back. It carries the answer out of the transaction. */
 class Preview extends Error {
   readonly answer: Licenses
 

@@ -16,7 +16,7 @@ import { json } from '../store/store.ts'
 const requestsMax = 200
 /** Within this time, the same request of the same person is a repetition, and is not filed again. */
 const REPEAT_MS = 60_000
-/** Characters of a signed term in base64: a scanned page. */
+/** The size limit of a signed term of responsibility, in characters of base64. It fits a scanned page. */
 export const termFileMax = 7_000_000
 
 export const requestReads: Pick<ReadRoutes, 'requests' | 'term' | 'signedTerm'> = {

@@ -15,7 +15,7 @@ export type KeyRow = Selectable<Tables['authorizations']>
 
 export interface StoredSharer extends Sharer {
   readonly row: InstallationRow
-  /** The oldest first. */
+  /** The installation's license keys, the oldest first. */
   readonly keys: readonly KeyRow[]
 }
 
@@ -65,7 +65,7 @@ export function undistributedOf(contract: StoredContract): readonly Undistribute
   })
 }
 
-/** The installations that may have units: an id that was given up counts until its units are free, see `losses.ts`. */
+/** Returns the installations that may have units. A given-up id counts until its units are free, see `losses.ts`. */
 export async function sharersOf(db: Db, contract: string): Promise<readonly StoredSharer[]> {
   const own = db
     .selectFrom('installations')
@@ -108,7 +108,7 @@ export function shareChangesOf(old: StoredContract, next: StoredContract): reado
   })
 }
 
-/** The share of each installation, by product. Without contracts: of all. */
+/** Returns each installation's share of each product, for the given contracts or else for all. */
 export async function sharesByInstallation(
   db: Db,
   of?: readonly string[],

@@ -19,17 +19,30 @@ const DAY_MS = 86_400_000
 const PEAK_PERCENT = 95
 const EXPIRING_DAYS = 15
 const REFUSED_DAYS = 7
-/** A cluster asks every day. One that is silent has another id by now. */
+/**
+ * For how many days an id that the store has lost stays a case. Clusters ask daily, so a silent one has another id by
+ * now.
+ */
 const STRANGER_DAYS = 3
 
 /**
- * What somebody at the desk should look at, the worst first. Nothing of it is stored but who works on it: a case ends by itself
- * when its cause is gone.
+ * Returns the cases that the desk should look at, the worst first. Only their assignment is stored, so a case ends by
+ * itself when its cause is gone.
  *
- * `facts` by kind: `duplicate` first, second; `stillRunning` cluster, until; `heldUnits` cluster, units, until; `restored`
- * see `restoredCases`; `refusedActivation` cause, cluster; `notInstalled` days; `expiring` days; `noContact` days, cause;
- * `emergency` reason, number; `peak` percent; `mailFailed` to, error; `request` kind, text;
- * `contractEnding` contract, until, days, salesman; `refreshFailed` contract, error.
+ * The `facts` of each kind:
+ * - `duplicate`: first, second
+ * - `stillRunning`: cluster, until
+ * - `heldUnits`: cluster, units, until
+ * - `restored`: see `restoredCases`
+ * - `refusedActivation`: cause, cluster
+ * - `notInstalled`, `expiring`: days
+ * - `noContact`: days, cause
+ * - `emergency`: reason, number
+ * - `peak`: percent
+ * - `mailFailed`: to, error
+ * - `request`: kind, text
+ * - `contractEnding`: contract, until, days, salesman
+ * - `refreshFailed`: contract, error
  */
 export async function casesOf(service: Service): Promise<readonly Case[]> {
   const { db } = service.store
@@ -72,7 +85,7 @@ export async function casesOf(service: Service): Promise<readonly Case[]> {
   for (const { installation, day, number, reason, issuedMs } of emergencies) {
     const of = byId.get(installation)
     if (of === undefined || day !== dayOf(nowMs, of.utcOffsetMinutes)) continue
-    // The audit has no line for a key that came from a register.
+    // A key that was imported from a register has no time of issue in the audit, so the start of its day is used.
     const sinceMs = Math.max(issuedMs ?? 0, dayStartMs(day, of.utcOffsetMinutes))
     cases.push(caseOf('emergency', of, { number, reason }, sinceMs, day))
   }
@@ -154,12 +167,12 @@ function installationCases(
   return cases
 }
 
-/** The id was given up, and the authorization of its cluster runs to its end. */
+/** Returns the cases of an installation whose id was given up while its cluster's authorization is still valid. */
 function goneCases(one: Shown, releasedMs: number, nowMs: number): readonly Found[] {
   const { held, heardMs, validUntil, utcOffsetMinutes, cluster = '' } = one
-  // Nobody else has the units. The customer may wait for them.
+  // The units are still held for this cluster, and the customer may be waiting for them.
   if (held !== undefined) return [caseOf('heldUnits', one, { cluster, ...held }, releasedMs)]
-  // Others have them, because somebody said that this cluster is gone.
+  // The units were freed because somebody declared this cluster gone. It is a case only if the cluster has asked again.
   if (heardMs === undefined || validUntil === undefined) return []
   if (daysUntil(validUntil, utcOffsetMinutes, nowMs) <= 0) return []
   return [caseOf('stillRunning', one, { cluster, until: validUntil }, heardMs)]
@@ -190,7 +203,11 @@ async function restoredCases({ store, now }: Service): Promise<readonly Found[]>
   return [...cases, { ...of, id: `restored ${sinceMs}`, facts, sinceMs }]
 }
 
-/** @param mark tells this case from an earlier one of the same kind that was closed */
+/**
+ * Makes a case about an installation.
+ *
+ * @param mark distinguishes this case from an earlier, closed one of the same kind
+ */
 function caseOf(
   kind: CaseKind,
   { id, alias, customer, customerName }: Shown,
@@ -204,11 +221,14 @@ function caseOf(
 
 interface Peak {
   readonly percent: number
-  /** The first day with this use. */
+  /** The first day on which the peak was reached. */
   readonly day: string
 }
 
-/** The largest part of a contracted product in use within seven days, by installation, in percent. Nobody buys for homologation. */
+/**
+ * Returns each installation's highest use of a contracted product within seven days, in percent. Homologation is left
+ * out.
+ */
 export async function peaksOf({ store, now }: Service): Promise<ReadonlyMap<string, Peak>> {
   const rows = await store.db
     .selectFrom('usage')
@@ -274,7 +294,7 @@ export const caseActions: Pick<ActionRoutes, 'takeCase' | 'closeCase'> = {
               )
               .returning('answer')
         ).execute()
-        // A colleague has closed the case in the same moment, and that answer stays.
+        // A colleague has closed the case at the same moment, and the colleague's answer stays.
         if (closed.length === 0) throw unknown('case', id)
         await record(
           tx,

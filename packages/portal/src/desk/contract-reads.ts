@@ -17,7 +17,7 @@ export const contractReads: Pick<ReadRoutes, 'contract' | 'products'> = {
       const { db } = service.store
       const stored = db.selectFrom('contracts').selectAll().where('id', '=', id)
       const { customer = '' } = (await stored.executeTakeFirst()) ?? {}
-      // The values are read after their version, so they are never older.
+      // The version is read before the values, so that the shown values are never older than the version.
       const version = await contractsVersion(db, [{ contract: id, customer: { id: customer } }])
       const row = await stored.executeTakeFirst()
       const contract = row && (await deskContracts(service, row.customer)).find((one) => one.contract === id)
@@ -42,7 +42,7 @@ export const contractReads: Pick<ReadRoutes, 'contract' | 'products'> = {
   },
 }
 
-/** Without a customer: all contracts. */
+/** Returns the contracts of one customer, or of all if none is named. */
 export async function deskContracts(service: Service, customer?: string): Promise<readonly DeskContract[]> {
   const { db } = service.store
   let query = db

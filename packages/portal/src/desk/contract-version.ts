@@ -6,7 +6,10 @@ interface Named {
   readonly customer: { readonly id: string }
 }
 
-/** The version of all that an import of these contracts writes over: they, and the names of their customers and companies. */
+/**
+ * Returns a version of everything that an import would overwrite: the contracts, and the names of their customers and
+ * companies.
+ */
 export async function contractsVersion(db: Db, named: readonly Named[]): Promise<string> {
   const ids = named.map(({ contract }) => contract)
   const codes = named.map(({ customer }) => customer.id)

@@ -39,7 +39,7 @@ import { checkTaxId, findCompany } from './tax-id.ts'
 
 const CONTRACTS_MAX = 10_000
 const amount = integer({ min: 0, max: QUANTITY_MAX })
-/** Brasília. */
+/** The default time zone of a contract, in minutes from UTC: that of Brasília. */
 const OFFSET_DEFAULT = -180
 
 const termsDefault: ContractTerms = { validDays: 30, offlineDays: 90, toleranceDays: 15 }
@@ -78,14 +78,14 @@ export const importActions: Pick<ActionRoutes, 'importContracts'> = {
       version: optional(line),
     }),
     answer: async ({ service, email }, { contracts, preview = false, keepOverdraft = false, version }) => {
-      // An export has no field for the limits that an order has set.
+      // These fields keep their stored values, because an ERP's export lacks the limits that an order has set.
       const kept: Kept[] = [
         'limitPerHost',
         'capacity',
         'extraUnits',
         ...(keepOverdraft ? (['overdraft'] as const) : []),
       ]
-      // Read first: a change after this moment is refused, even if the preview shows it.
+      // The version is read before the preview, so that any later change is refused, even if the preview shows it.
       const compared = await contractsVersion(service.store.db, contracts)
       const options = { by: email, isPreview: preview, kept, version }
       return { changes: await importContracts(service, contracts, options), version: compared }
@@ -100,14 +100,14 @@ interface ImportOptions {
   readonly isPreview: boolean
   /** Fields of a product that keep their stored value if the import does not have them. */
   readonly kept?: readonly Kept[]
-  /** The contract is that of a site, which may have no units of its own. */
+  /** Set if the contract belongs to a site, which needs no units of its own. */
   readonly delegation?: Delegation | undefined
   /**
    * True if the contract is imported as part of a customer's order. The order assigns the contract's license units
    * itself, so the import must not assign them automatically.
    */
   readonly isOrder?: boolean
-  /** What the caller has seen: see `contractsVersion`. */
+  /** The version of the contracts that the caller has seen: see `contractsVersion`. */
   readonly version?: string | undefined
 }
 
@@ -150,7 +150,7 @@ async function importAll(
   const catalog = await catalogOf(tx)
   const check = checkOrder(catalog)
   const done: { readonly change: ContractChange; readonly customer: string }[] = []
-  // All imports lock in the same order, and the audit comes last: nobody waits for each other.
+  // All imports lock contracts in the same order, and the audit last, so that they cannot deadlock.
   const sorted = [...contracts.entries()].sort(([, one], [, other]) =>
     one.contract < other.contract ? -1 : 1,
   )
@@ -186,7 +186,7 @@ interface Named {
   readonly company: string
 }
 
-/** What the store has of them. */
+/** The stored contract and names. Each is undefined if the store does not have it yet. */
 type Stored = { readonly [Field in keyof Named]: Named[Field] | undefined }
 
 /** @throws FieldError */
@@ -213,7 +213,7 @@ async function plan(
   }
   // Orders and registers have no tax id: the customer's code stands in for it.
   if (company === undefined && taxId !== id) checkTaxId(taxId, 'company.taxId')
-  // The name of a customer that was merged into another one is not the name of that one.
+  // If the given customer was merged into another one, its name must not overwrite that customer's name.
   const givenName = id === given.customer.id ? given.customer.name : undefined
   const customerName = givenName ?? customer?.name ?? given.company.name ?? id
   const contract: ContractRow = {
@@ -307,7 +307,7 @@ function productOf(contract: ContractRow | undefined, id: number): OrderProduct 
   return contract?.products.find((product) => product.id === id)
 }
 
-/** Of a new contract, these are all its values that are not defaults. */
+/** Returns the values that an import changes. For a new contract, these are all values that are not defaults. */
 function differencesOf(before: Stored, after: Named): ContractChange['changes'] {
   const [old, next] = [fieldsOf(before), fieldsOf(after)]
   const defaults: Readonly<Record<string, string>> = {

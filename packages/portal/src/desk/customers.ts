@@ -16,7 +16,7 @@ import { deskContracts } from './contract-reads.ts'
 import { checkTaxId, findCompany } from './tax-id.ts'
 
 const COMPANIES_MAX = 1_000
-/** The worst first. */
+/** The states of an installation, the worst first. */
 const worst: readonly InstallationState[] = [
   'duplicate',
   'expired',
@@ -34,7 +34,7 @@ export const customerReads: Pick<ReadRoutes, 'customer'> = {
     check: shape({ customer: anyId }),
     answer: async ({ service }, { customer }) => {
       const { db } = service.store
-      // First, so that the revision is never newer than what is shown.
+      // The revision is read first, so that it is never newer than the data shown.
       const { revision } = await holdingsOf(db, customer)
       const [row] = await customerRows(service, customer)
       if (row === undefined) throw unknown('customer', customer)
@@ -128,11 +128,11 @@ export const customerActions: Pick<ActionRoutes, 'createCustomer' | 'mergeCustom
         for (const table of ['companies', 'contracts', 'installations', 'requests', 'mails'] as const) {
           await tx.updateTable(table).set({ customer: into }).where('customer', '=', from).execute()
         }
-        // What one of them has accepted holds for both: else its clusters would be refused.
+        // Terms that either customer has accepted count for the merged one. Otherwise its clusters would be refused.
         await sql`insert into acceptances (eula, customer, email, at_ms, accepted, address, agent, choices, employees, language)
           select eula, ${into}, email, at_ms, accepted, address, agent, choices, employees, language from acceptances
           where customer = ${from} and accepted on conflict do nothing`.execute(tx)
-        // Somebody who belongs to both keeps the role in the one that stays.
+        // A person who belongs to both customers keeps their role at the one that stays.
         await sql`insert into members (email, customer, role) select email, ${into}, role from members
           where customer = ${from} on conflict do nothing`.execute(tx)
         await tx.deleteFrom('members').where('customer', '=', from).execute()
@@ -188,7 +188,7 @@ async function holdingsOf(db: Db, customer: string) {
   }
 }
 
-/** Without an id: all customers. */
+/** Returns the row of one customer, or of all if no id is given. */
 export async function customerRows(service: Service, id?: string): Promise<readonly CustomerRow[]> {
   const { db } = service.store
   const nowMs = service.now()

@@ -19,7 +19,7 @@ interface Kept {
   readonly clones: readonly Clone[]
 }
 
-/** Devices are programmed where they are plugged in: `tranca-vendor hardlock` works on the records of the service. */
+/** The actions with which `tranca-vendor hardlock` reads and saves the service's records while it programs a device. */
 export const hardlockActions: Pick<ActionRoutes, 'openHardlock' | 'keepHardlock'> = {
   openHardlock: {
     for: 'desk.clerk',

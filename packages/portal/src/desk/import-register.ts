@@ -8,17 +8,17 @@ import type { Service } from '../service.ts'
 import { json, type Tx } from '../store/store.ts'
 import type { ContractTerms } from '../store/tables.ts'
 
-/** The register knows no end of a contract. */
+/** The last day for imported contracts, because the register records no end. */
 const NO_END = '2999-12-31'
 
 export interface Imported {
   readonly contracts: number
   readonly installations: number
-  /** Those that the store has already: they stay as they are. */
+  /** The installations that the store already has. They stay unchanged. */
   readonly known: readonly string[]
-  /** Those with a key that begins later. The store keeps only one version of their terms. */
+  /** The installations with a key that begins later. The store keeps only one version of their terms. */
   readonly waiting: readonly { readonly installation: string; readonly validFrom: string }[]
-  /** Those with a key after days without one. The service does not count that key. */
+  /** The installations with a key that begins after days without one. The service does not count that key. */
   readonly afterGap: Imported['waiting']
 }
 
@@ -64,7 +64,7 @@ async function addContract(
     .values({ id, name, createdMs: nowMs, mergedInto: null })
     .onConflict((conflict) => conflict.column('id').doNothing())
     .execute()
-  // The register has no tax id: the contract import of the portal corrects it.
+  // The customer's code stands in for the tax id, which the register lacks. A later import of contracts corrects it.
   await tx
     .insertInto('companies')
     .values({ taxId: id, name, customer: id })
@@ -133,7 +133,7 @@ async function addInstallation(tx: Tx, installation: Installation, nowMs: number
       contract,
       alias: id,
       type: 'shared',
-      // It has a hardlock, and no cluster that refreshes.
+      // An imported installation counts as bound, because it has a hardlock instead of a cluster that refreshes.
       state: 'bound',
       createdBy: 'tranca-vendor',
       createdMs: Date.parse(issuedAt),

@@ -18,7 +18,7 @@ import type { Visit } from '../server/visit.ts'
 import type { Service } from '../service.ts'
 import type { Tx } from '../store/store.ts'
 
-/** Of a key for a hardlock. */
+/** The default validity of a key for an installation with a hardlock, in months. */
 const MONTHS = 4
 const reasoned = shape<Question<'revoke'>>({ installation: anyId, reason: sentence, seen: optional(line) })
 
@@ -27,7 +27,7 @@ export const deskInstallationReads: Pick<ReadRoutes, 'deskInstallation'> = {
     for: 'desk.reader',
     check: shape({ installation: anyId }),
     answer: async (visit, { installation }) => {
-      // First, so that the revision is never newer than what is shown.
+      // The revision is read first, so that it is never newer than the data shown.
       const revision = await visit.service.store.change(async (tx) => {
         const found = await lockInstallation(tx, installation)
         if (found === undefined) throw unknown('installation', installation)
@@ -185,7 +185,7 @@ export const deskInstallationActions: Pick<
   },
   strikeHardlock: {
     for: 'desk.clerk',
-    // The register of tranca-vendor has one line for it.
+    // The reason must be a single line, as in the register of tranca-vendor.
     check: shape({ installation: anyId, serial: anyId, reason: line }),
     answer: async (visit, { installation: id, serial, reason }) => {
       await change(visit, id, 'strikeHardlock', { serial, reason }, async (tx) => {

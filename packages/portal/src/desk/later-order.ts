@@ -51,7 +51,7 @@ export async function checkLaterOrder(
   throw invalidField(new FieldError('order.validFrom', validFrom, expected))
 }
 
-/** Whether the ordered product gives less on a day from today until the order begins. */
+/** Returns true if the order would reduce a product's units on any day between today and the order's start. */
 function isReduced(
   now: OrderProduct,
   ordered: OrderProduct | undefined,

@@ -4,9 +4,9 @@ import type { Db } from '../store/store.ts'
 const CHUNK_SIZE = 5_000
 
 /**
- * All rows of a table that grows with time, a part after the other.
+ * Reads all rows of a growing table in chunks, the latest first.
  *
- * @param read at most `size` rows whose keys are below `before`, the largest first
+ * @param read returns at most `size` rows whose keys are below `before`, the largest key first
  */
 export async function latestFirst<Row>(
   db: Db,

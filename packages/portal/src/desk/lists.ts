@@ -32,7 +32,7 @@ export const deskLists: Omit<ListRoutes, 'usage' | 'demand'> = {
       sort: 'kind',
       counted: ['kind'],
       columns: {
-        // The worst kind first, as it stands in the list.
+        // The value begins with the rank of the kind, so that the worst kind sorts first.
         kind: { of: ({ kind }) => `${kinds.indexOf(kind)} ${kind}`, also: ({ kind }) => kind },
         customer: { of: ({ customerName }) => customerName },
         installation: { of: ({ alias = '' }) => alias, also: ({ installation = '' }) => installation },
@@ -157,7 +157,7 @@ export const deskLists: Omit<ListRoutes, 'usage' | 'demand'> = {
         .innerJoin('customers', 'customers.id', 'installations.customer')
         .select(['installations.id', 'hardlock', 'customers.name as customerName'])
         .where('hardlock', 'is not', null)
-        // Whoever changed an id has taken its hardlock along.
+        // Released installations are left out, because their hardlock has moved to the new id.
         .where('state', '!=', 'released')
         .execute()
       return rows.flatMap(({ customerName, ...row }) => hardlockRows(row, customerName))

@@ -13,7 +13,7 @@ import { findCustomer, importContracts } from './contracts.ts'
 import { monthsAfter } from './installations.ts'
 import { checkLaterOrder } from './later-order.ts'
 
-/** Contracts of orders have no end of their own. */
+/** The last day for contracts that come from orders, which name no end. */
 const NO_END = '2999-12-31'
 
 const object: Check<object> = (value, field) => {
@@ -74,7 +74,7 @@ function endOf({ service }: Visit, { validFrom, validUntil, utcOffsetMinutes, mo
   return validUntil ?? monthsAfter(Math.max(service.now(), startMs), utcOffsetMinutes, months)
 }
 
-/** The plan, with what other installations of the contract have. */
+/** Refuses a plan that exceeds the contract together with the units of its other installations. */
 async function mustFit(
   { service }: Visit,
   order: Order,
@@ -121,7 +121,7 @@ async function keepContract({ service, email }: Visit, order: Order): Promise<vo
     .select(['taxId', 'validUntil', 'terms'])
     .where('id', '=', contractId)
     .executeTakeFirst()
-  // An order says what a key has. Names and companies come from the vendor's ERP, so a known customer keeps them.
+  // A known customer keeps its name and companies, which come from the vendor's ERP and not from orders.
   const known = await findCustomer(db, customer.id)
   const taxId = before?.taxId ?? (known && (await mainCompany(db, known.id))) ?? known?.id ?? customer.id
   const products = order.products.map(({ distribution: _, ...product }) => product)
@@ -158,7 +158,7 @@ async function mainCompany(db: Db, customer: string): Promise<string | undefined
   return found?.taxId
 }
 
-/** The installation with a hardlock, and its share of the contract. */
+/** Stores an installation that has a hardlock, with its share of the contract. */
 async function keepInstallation(
   { service, email }: Visit,
   tx: Tx,

@@ -104,7 +104,7 @@ export const accountActions: Pick<
           .select('customer')
           .where('email', '=', email)
           .execute()
-        // The history of each of the person's customers shows it.
+        // The action is recorded in the history of each of the person's customers.
         for (const { customer } of memberships.length > 0 ? memberships : [{ customer: '' }]) {
           const entry = { by, action: 'resetSecondFactor', customer, target: email, detail: { proof } }
           await record(tx, entry, service.now())
@@ -139,7 +139,7 @@ export const accountActions: Pick<
           .executeTakeFirst()
         const present = before?.desk ?? 'none'
         mustBeAsSeen(`the role of ${email}`, 'seen', seen, present, { role: present })
-        // Of two supervisors who remove each other at the same time, the first one stays.
+        // The caller's role is read again: if two supervisors remove each other at the same time, the first one stays.
         const own = await tx
           .selectFrom('people')
           .select('desk')

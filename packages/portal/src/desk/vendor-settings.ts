@@ -120,7 +120,7 @@ export const vendorSettingActions: Pick<ActionRoutes, 'publishCatalog' | 'publis
     answer: async ({ service, email }, { text, preview = false, version: seen }) => {
       const next = readCatalog(text)
       return service.store.change(async (tx) => {
-        // An import of contracts waits too, because it checks them against the catalog.
+        // The lock also holds back imports of contracts, because they are checked against the catalog.
         await lockWriters(tx, 'contracts')
         const last = await tx
           .selectFrom('catalogs')

@@ -16,7 +16,7 @@ interface AuthorizeOptions {
   readonly until?: string
   readonly reason: string
   readonly signer: SignerChoice
-  /** False: the installation keeps its state until its cluster reports the key. */
+  /** If false, the installation keeps its state until its cluster reports that it has installed the key. */
   readonly isAssumed?: boolean
 }
 

@@ -21,7 +21,7 @@ export interface EmergencyWish {
   readonly reason: string
   /** How the desk recognized the caller. */
   readonly proof?: string
-  /** True if a supervisor asks. Nobody else gets a new key after the end of the contract. */
+  /** True if a supervisor asks. Only a supervisor gets a new emergency key after the end of the contract. */
   readonly isSupervisor?: boolean
   /** The vendor's keys that the cluster names in its request. */
   readonly trustedKeys?: readonly string[] | undefined
@@ -78,7 +78,8 @@ export async function emergencyKey(
     const { utcOffsetMinutes } = contract
     const mark = await service.signer.ask('marks', { installation: id })
     const { serial: signed, emergencies: marked } = mark
-    // The store has those that another signing process gave; the signing process has those that a restored store lost.
+    // Both records are merged: the store has the keys of earlier signing processes, and the signing process has those
+    // that a restored store lost.
     const stored = await tx
       .selectFrom('emergencies')
       .select(['day', 'serial', 'number'])

@@ -24,7 +24,7 @@ export async function keepFormerIds(
     .select('formerIds')
     .where('id', '=', id)
     .executeTakeFirstOrThrow()
-  // An id without any key, or one that ended long ago, has nothing that counts. So the list stays short.
+  // Former ids without a recent key are dropped, because they count nothing against the quota.
   const sinceMs = Date.parse(addMonths(dayOf(nowMs, 0), -EMERGENCY_WINDOW_MONTHS - 1))
   const counting = await tx
     .selectFrom('installations')
@@ -37,7 +37,7 @@ export async function keepFormerIds(
   await tx.updateTable('installations').set({ formerIds }).where('id', '=', id).execute()
 }
 
-/** What the store knows of the quota of these ids. Without `ids`: of all. */
+/** Returns the stored use of the emergency quota, for the given ids or else for all. */
 export async function storedUse(db: Db, ids?: readonly string[]): Promise<ReadonlyMap<string, QuotaUse>> {
   const rows = await db
     .selectFrom('installations')
@@ -53,8 +53,8 @@ export async function storedUse(db: Db, ids?: readonly string[]): Promise<Readon
 }
 
 /**
- * Adds the use of an installation's former ids to its own. A raise of a former id comes along only to cover a key of a
- * former id, because the signing process allows each id just its own raises.
+ * Adds the quota use of an installation's former ids to its own. A former id's raise counts only to cover a former id's
+ * key, because the signing process allows each id only its own raises.
  */
 export function joinedUse(own: QuotaUse, former: readonly QuotaUse[], today: Day): QuotaUse {
   const counts = (day: Day) => today < addMonths(day, EMERGENCY_WINDOW_MONTHS)

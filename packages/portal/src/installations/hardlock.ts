@@ -38,7 +38,7 @@ export async function writeCloneTerm(
   }
 }
 
-/** The hardlocks of a customer. Whoever changed an id has taken its hardlock along. */
+/** Returns the hardlocks of a customer. After a change of an installation's id, its hardlock belongs to the new id. */
 export async function hardlocksOf(
   db: Db,
   customer: string,
@@ -52,7 +52,7 @@ export async function hardlocksOf(
   return rows.flatMap(({ id, hardlock }) => (hardlock === null ? [] : [{ id, hardlock }]))
 }
 
-/** A lost or stolen device: the next authorization does not accept it. */
+/** Strikes off a lost or stolen device, so that the next authorization does not accept it. */
 export async function strikeHardlock(
   tx: Tx,
   { installation, contract, nowMs }: Where,
@@ -81,7 +81,7 @@ export function hardlockRows(
   })
 }
 
-/** The installation in the form that `tranca-vendor` works with: its rules for devices need no more. */
+/** Returns a register with only this installation, which is all that the device rules of `tranca-vendor` need. */
 export function registerOf(
   { id, serial, hardlock, clones }: InstallationRow,
   { id: contractId, utcOffsetMinutes }: ContractRow,

@@ -4,15 +4,15 @@ import type { InstallationRow } from './state.ts'
 import { UNKNOWN } from './unknown-keys.ts'
 
 /**
- * The cluster reports the key that it has. State and letters follow this key, and what older keys had beyond it is free: a
- * cluster never installs an older one again.
+ * Records the key that a cluster reports as installed. State and e-mails then follow this key. Any further units of
+ * older keys become free, because a cluster never installs an older key again.
  */
 export async function keepInstalled(
   tx: Tx,
   { id, installed: before, serial: issued }: InstallationRow,
   reported: number,
 ): Promise<Pick<InstallationRow, 'installed' | 'serial'>> {
-  // A restored service has not heard of the newest keys.
+  // The reported serial may be above the last issued one, if the store was restored from a backup.
   const serials = { installed: Math.max(before, reported), serial: Math.max(issued, reported) }
   const key = await tx
     .selectFrom('authorizations')

@@ -36,7 +36,7 @@ export async function lackingClusters(
 
 function standingOf(signers: readonly SignerKey[], keyIds: readonly string[]) {
   const newest = signers[0]!
-  // While there is one key, nothing speaks against a cluster of which nothing is known.
+  // While the vendor has only one key, a cluster whose keys are unknown is assumed to accept it.
   if (keyIds.includes(newest.keyId) || (keyIds.length === 0 && signers.length === 1)) return undefined
   const reachable = reachableKey(signers, keyIds)
   return {
@@ -46,7 +46,7 @@ function standingOf(signers: readonly SignerKey[], keyIds: readonly string[]) {
   } as const
 }
 
-/** Every key that the signing process ever had, the newest first. */
+/** Records the signing process's keys, and returns all that it has ever had, the newest first. */
 export async function recordKeys(db: Db, signers: readonly SignerKey[], nowMs: number) {
   for (const { keyId, publicKeyPem: publicKey } of signers) {
     await db

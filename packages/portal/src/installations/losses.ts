@@ -9,15 +9,15 @@ import type { ContractRow } from './authorize.ts'
 import type { InstallationRow } from './state.ts'
 
 /**
- * An administrator gives an id up, or moves it, without its cluster. Nobody knows whether this cluster is gone: without
- * network it works until its authorization ends. For a burnt site nobody should wait that long. So the word of the customer is
- * enough, but not often: else each move would make another set of units. After that, the units are free when the
- * authorization has ended, or when a supervisor of the desk has confirmed the loss.
+ * The rules for an id that an administrator gives up or moves without its cluster. A cluster without network works
+ * until its authorization ends, so nobody knows whether it is gone. After a fire, the customer should not wait that
+ * long. So the customer's word frees the units, but only a few times, because each move could duplicate them. After
+ * that, units become free when the authorization ends, or when a supervisor confirms the loss.
  */
 
-/** How often, in one contract, the word of the customer is enough. */
+/** How often the customer's word alone frees the units of a lost cluster, for each contract. */
 const LOSSES_MAX = 3
-/** Within this time. */
+/** The months within which `LOSSES_MAX` applies. */
 const LOSS_MONTHS = 12
 
 /** What would happen to the units of an installation if its customer gave the id up now. */
@@ -39,7 +39,7 @@ export async function lossOf(
   const lost = gone.filter(
     ({ freed, releasedMs }) => freed === 'lost' && dayOf(releasedMs ?? 0, utcOffsetMinutes) > since,
   )
-  // Somebody said of another cluster that it is gone, and it works.
+  // The customer's word no longer counts while a cluster that was declared gone still asks for authorizations.
   const isDoubtful = gone.some(
     ({ heardMs, validUntil }) => heardMs !== null && validUntil !== null && validUntil >= today,
   )
@@ -57,7 +57,11 @@ export function heldUnits(held: Held | undefined): HeldUnits | undefined {
   return { units: counts.reduce((sum, [, units]) => sum + units, 0), until }
 }
 
-/** Ends an id whose cluster does not say it itself. @returns the units that its cluster still has */
+/**
+ * Ends an installation's id without the confirmation of its cluster.
+ *
+ * @returns the units that the cluster still has
+ */
 export async function giveUpLost(
   service: Service,
   tx: Tx,
@@ -69,7 +73,7 @@ export async function giveUpLost(
   return left > 0 ? undefined : held
 }
 
-/** The id never works again. */
+/** Blocks an installation's id permanently. */
 export async function release(service: Service, tx: Tx, id: string, freed: Freed): Promise<void> {
   await announce(service, tx, 'released', { installation: id })
   await tx

@@ -45,7 +45,7 @@ async function presentOf(db: Db, { installation, contract }: Found, nowMs: numbe
 }
 
 /**
- * An action on an id that was given up would seem to work, while the installation goes on under its new id.
+ * Refuses an action on a given-up id. It would seem to work, while the installation goes on under its new id.
  *
  * @throws HttpError `wrongState`, which names the new id
  */

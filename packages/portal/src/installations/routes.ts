@@ -29,9 +29,9 @@ import { hardlockSignerOf, signerOf } from './signers.ts'
 import { type InstallationRow, stateOf } from './state.ts'
 
 const historyMax = 200
-/** Of one contract. */
+/** The limit on the installations of one contract. */
 const INSTALLATIONS_MAX = 500
-/** Copies of one cluster that are remembered. */
+/** The limit on the refused copies of one cluster that are remembered. */
 const REFUSED_MAX = 32
 const one = shape<{ installation: string }>({ installation: anyId })
 const oneSeen = shape<Question<'moveInstallation'>>({ installation: anyId, seen: optional(line) })
@@ -51,7 +51,7 @@ export const installationReads: Pick<
     check: one,
     answer: async (visit, { installation }) => {
       const { service } = visit
-      // First, so that the revision is never newer than what is shown.
+      // The revision is read first, so that it is never newer than the data shown.
       const revision = await change(visit, { installation }, (tx, row, contract) =>
         revisionOf(tx, { installation: row, contract }, service.now()),
       )
@@ -151,7 +151,7 @@ export const installationActions: Pick<
         if (row.state !== 'created') throw wrongState(row.state, 'created')
         const made = newCode(visit.service.now())
         const { codeHash, codeUntilMs, code } = made
-        // The time of an unused id begins again.
+        // A new code restarts the time after which an unused id becomes void.
         const createdMs = visit.service.now()
         await tx
           .updateTable('installations')
@@ -194,7 +194,7 @@ export const installationActions: Pick<
           .set({ installation: made.id })
           .where('installation', '=', row.id)
           .execute()
-        // The hardlock goes along: its devices know no installation.
+        // The hardlock moves to the new id, because its devices are not tied to an id.
         const { hardlock, clones, hasWholeContract } = row
         await tx
           .updateTable('installations')
@@ -285,7 +285,11 @@ export async function createInstallation(
   return { id, code, codeUntilMs }
 }
 
-/** @param keep one of the clusters, by the hash of its last nonce; the others are refused from now on */
+/**
+ * Chooses one of two clusters that use the same id.
+ *
+ * @param keep the hash of the chosen cluster's last nonce; the others are refused from now on
+ */
 export async function settleDuplicate(
   tx: Tx,
   { id, state, binding }: Pick<InstallationRow, 'id' | 'state' | 'binding'>,
@@ -319,10 +323,10 @@ export async function download(
     const { installation, contract } = found
     const state = stateOf(installation, contract.utcOffsetMinutes, service.now())
     if (installation.revoked !== null) throw refusal('revoked', installation.revoked.reason, { value: id })
-    // An id without a cluster would give keys that run anywhere.
+    // An id that was never activated gets no key, because such a key would run on any cluster.
     if (installation.state !== 'bound') throw wrongState(state, 'one that was activated')
     const days = contract.terms.validDays
-    // A key that people carry never ends before the last one, which may be for months.
+    // A downloaded key never ends before the previous one, which may have been issued for months.
     const usual = addDays(dayOf(service.now(), contract.utcOffsetMinutes), days)
     const last = installation.validUntil ?? usual
     const { key, waiting } = await authorize(service, tx, installation, contract, {
@@ -359,7 +363,7 @@ export async function revoke(service: Service, tx: Tx, id: string, reason: strin
   await tell(service, tx, row.customer, 'revoked', { installation: id, alias: row.alias, reason, until })
 }
 
-/** What people and clusters did, the last first: with one thing, or with everything of a customer. */
+/** Returns the audit's lines about one target or one customer, the latest first. */
 export async function historyOf({ store }: Service, of: 'target' | 'customer', name: string) {
   const lines = await store.db
     .selectFrom('audit')

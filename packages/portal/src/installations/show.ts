@@ -65,7 +65,7 @@ export async function showInstallations(
   }))
 }
 
-/** Units of clusters whose id was given up. They are few: for the others, one query is enough. */
+/** Returns the units that the clusters of given-up ids still hold. Only those few need more than one query. */
 async function heldAfterAll(
   db: Db,
   rows: readonly (InstallationRow & { readonly utcOffsetMinutes: number })[],

@@ -9,7 +9,7 @@ export interface SignerKey {
   readonly keyId: string
   readonly publicKeyPem: string
   readonly successions: readonly Succession[]
-  /** Ids of the keys from which the successions lead to it, the oldest first. */
+  /** The ids of the keys whose successions lead to this key, the oldest first. */
   readonly predecessors: readonly string[]
 }
 
@@ -40,7 +40,10 @@ export function reachableKey(
   )
 }
 
-/** For the answer to a refresh or an activation. `guessed` is the key for a cluster whose keys have no successor. */
+/**
+ * Chooses the key that signs the answer to a refresh or an activation. It is `guessed` if the cluster's keys have no
+ * successor.
+ */
 export function answerSigner(
   signers: readonly SignerKey[],
   keyIds: readonly string[],
@@ -68,14 +71,18 @@ export async function signerOf(
   return reachableKey(signers, keyIds) ?? signers[0]!
 }
 
-/** The newest key signs the license of a cluster with a hardlock. If no succession leads to it, only this file brings it there. */
+/**
+ * Chooses the newest key for the license of a cluster with a hardlock. Without a succession, only that license can move
+ * the cluster to this key.
+ */
 export async function hardlockSignerOf(service: Service): Promise<SignerChoice> {
   return (await signersOf(service))[0]!
 }
 
 /**
- * The ids of the vendor's keys that each cluster accepts; empty: not known. If it has not shown its keys, as with a hardlock, it
- * accepts the key that signed the license that it has reported, or else its last one without successions.
+ * Returns the ids of the vendor's keys that each cluster accepts, or none if unknown. A cluster that has not named its
+ * keys, such as one with a hardlock, accepts the signer of its reported license, or else that of its last license
+ * without successions.
  */
 export async function trustByInstallation(
   db: Db,
@@ -104,7 +111,7 @@ export async function trustByInstallation(
     ])
     .$if(only !== undefined, (query) => query.where('id', 'in', only!))
     .execute()
-  // A license whose signer was not recorded is older than the successions.
+  // A license without a recorded signer predates all successions, so the vendor's first key signed it.
   const first = signers[0]!.predecessors.slice(0, 1)
   return new Map(
     rows.map(({ id, binding, serial, keyId }) => {

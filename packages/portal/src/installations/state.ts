@@ -8,10 +8,10 @@ export type InstallationRow = Selectable<InstallationTable>
 const DAY_MS = 86_400_000
 /** An id that nobody activated is void after this time. */
 export const UNUSED_DAYS = 30
-/** Without a refresh for this time, the desk looks. */
+/** The days without a refresh after which an installation counts as late. */
 const LATE_DAYS = 3
 
-/** The state at an instant. Only what somebody did is stored; the rest is a matter of time. */
+/** Returns an installation's state at an instant. Only actions are stored, and the other states follow from the time. */
 export function stateOf(row: InstallationRow, utcOffsetMinutes: number, nowMs: number): InstallationState {
   if (row.state === 'released') return 'released'
   if (row.revoked !== null) return 'revoked'
@@ -25,7 +25,7 @@ export function stateOf(row: InstallationRow, utcOffsetMinutes: number, nowMs: n
   return nowMs - (row.lastRefreshMs ?? row.createdMs) > LATE_DAYS * DAY_MS ? 'late' : 'active'
 }
 
-/** Days that are left, with today: 1 on the last one. */
+/** Returns the days left until `day`, including today: 1 on that day itself. */
 export function daysUntil(day: string, utcOffsetMinutes: number, nowMs: number): number {
   const endMs = Date.parse(`${day}T00:00:00Z`) + DAY_MS - utcOffsetMinutes * 60_000
   return Math.ceil((endMs - nowMs) / DAY_MS)

@@ -7,16 +7,16 @@ import { type Db, json, type Tx } from '../store/store.ts'
 import { lockInstallation } from './authorize.ts'
 
 /**
- * A store that was restored from a backup does not have the keys that were issued after it. The signing process remembers their
- * serial numbers, and all emergency keys; nobody remembers their units. So the store gets one row for the unknown keys of an
- * installation, with the units that it had or should have. The row goes when the cluster reports a later key.
+ * A store that was restored from a backup lacks the keys that were issued later. The signing process remembers their
+ * serials and all emergency keys, but not their units. So the store gets one row for an installation's unknown keys,
+ * with the units that it had or should have. That row is removed when the cluster reports a later key.
  */
 
-/** The reason in such a row. */
+/** The `reason` of the row that stands for an installation's unknown keys. */
 export const UNKNOWN = 'unknown'
-/** Questions to the signing process at a time. */
+/** How many installations the signing process is asked about at a time. */
 const CHUNK = 100
-/** Within this time, a cluster that is online has reported its newest key. */
+/** The time within which a cluster that is online reports its newest key. */
 const REPORT_MS = 2 * 86_400_000
 
 /** Compares all installations with the signing process. @returns how many have unknown keys */
@@ -47,7 +47,10 @@ export async function findUnknownKeys(service: Service): Promise<number> {
   return found
 }
 
-/** The same, once: a service that starts before its signing process tries again until it answers. */
+/**
+ * Returns a function that runs `findUnknownKeys` until it has succeeded once, because the signing process may start
+ * later.
+ */
 export function findUnknownKeysOnce(service: Service): () => Promise<void> {
   let isDone = false
   return async () => {
@@ -57,10 +60,14 @@ export function findUnknownKeysOnce(service: Service): () => Promise<void> {
   }
 }
 
-/** @returns whether there are keys with unknown units */
+/**
+ * Copies into the store what the signing process knows of an installation's keys.
+ *
+ * @returns whether there are keys with unknown units
+ */
 async function learn(service: Service, tx: Tx, id: string, issuedMs: number): Promise<boolean> {
   const { installation, contract } = (await lockInstallation(tx, id))!
-  // Asked again: its cluster may have refreshed meanwhile.
+  // The signing process is asked again, because the cluster may have refreshed meanwhile.
   const { serial, emergencies, raised } = await service.signer.ask('marks', { installation: id })
   if (serial <= installation.serial) return false
   for (const emergency of emergencies) {
@@ -90,7 +97,7 @@ async function learn(service: Service, tx: Tx, id: string, issuedMs: number): Pr
       installation: id,
       serial,
       validFrom: today,
-      // Nobody knows it. A key never lasts longer than its contract.
+      // The key's real end is unknown, but no key lasts longer than its contract.
       validUntil: contract.validUntil,
       issuedMs,
       reason: UNKNOWN,
@@ -107,7 +114,7 @@ export interface UnknownKeys {
   readonly installation: string
   readonly alias: string
   readonly customer: string
-  /** When the service noticed it. */
+  /** When the service noticed the unknown keys. */
   readonly issuedMs: number
 }
 

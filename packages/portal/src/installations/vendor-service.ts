@@ -19,7 +19,8 @@ export const vendorServiceReads: Pick<ReadRoutes, 'vendorService' | 'keyNotices'
       if (!signers) return { notices: [] }
       const lacking = await lackingClusters(service, signers, companyOf(visit).customer)
       const keys = lacking.length === 0 ? [] : await recordKeys(service.store.db, signers, service.now())
-      // The installed license must pass its check after the restart, so its signer stays in the file.
+      // The file keeps the earlier keys that the cluster accepts, because its installed license is checked again after
+      // a restart.
       const known = [
         ...keys.map(({ publicKey }) => publicKeyOfPem(publicKey)),
         ...signers[0]!.successions.map(({ predecessor }) => predecessor),

@@ -11,7 +11,7 @@ const NOTICE_WAIT_MS = 7 * 86_400_000
 /** Returns true if a queued e-mail is still of use, and its recipient may still read it. */
 export async function isDue(db: Db, mail: Selectable<Tables['mails']>, nowMs: number): Promise<boolean> {
   const { template, data, nextMs } = mail
-  // Whoever has accepted terms gets the copy, however late.
+  // The copy of accepted terms is always sent, however late.
   if (template === 'eula') return true
   const isCurrent = templatesWithLink.includes(template)
     ? (await findOpenLink(db, tokenIn(data.link ?? ''), nowMs)) !== undefined

@@ -2,7 +2,7 @@ import type { Service } from '../service.ts'
 import { json, type Tx } from '../store/store.ts'
 import type { Template } from './texts.ts'
 
-/** Writes a letter to one person; `rounds/mails.ts` sends it. */
+/** Queues an e-mail to one person. `rounds/mails.ts` sends it. */
 export async function write(
   { now, settings }: Service,
   tx: Tx,
@@ -31,7 +31,7 @@ export async function write(
     .execute()
 }
 
-/** Writes a letter to all administrators of a customer, and to those who look after its clusters. */
+/** Queues an e-mail to all administrators of a customer, and to the people who look after its clusters. */
 export async function tell(
   service: Service,
   tx: Tx,

@@ -1,7 +1,7 @@
 import { fill } from '@tranca/tool/sentences'
 import type { Language } from '../api/index.ts'
 
-/** The letters of the service. `{name}` stands for a value. */
+/** The templates of the service's e-mails. In their texts, `{name}` stands for a value. */
 export type Template =
   | 'invitation'
   | 'invitationToAccept'
@@ -356,13 +356,13 @@ Clusters with a hardlock need "sendUsage: true".
   },
 }
 
-/** A letter with its values in it. */
+/** Returns the subject and text of an e-mail, with its values filled in. */
 export function compose(
   language: Language,
   template: Template,
   data: Readonly<Record<string, string>>,
 ): Letter {
-  // The store can have a waiting letter of a kind that another version has written.
+  // A queued e-mail may have a template that only another version of the service knows.
   if (!Object.hasOwn(letters[language], template))
     throw new Error(`this version sends no letter of the kind ${template}`)
   const { subject, text } = letters[language][template]

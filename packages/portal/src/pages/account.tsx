@@ -4,7 +4,7 @@ import { act, usePortal } from './context.ts'
 import { SecondFactor } from './second-factor.tsx'
 import { Trouble } from './trouble.tsx'
 
-/** The person's own settings, and the way out. */
+/** The person's own settings, with the button that signs out. */
 export function Account({
   onClose,
   onLanguage,
@@ -59,7 +59,7 @@ export function Account({
   )
 }
 
-/** The way out of a page that has no menu. */
+/** The sign-out button for pages that have no menu. */
 export function SignOut() {
   const { texts, me, onMe } = usePortal()
   const [trouble, setTrouble] = useState<unknown>()

@@ -4,9 +4,9 @@ import { useState } from 'preact/hooks'
 import { usePortal } from './context.ts'
 import { isChangedMeanwhile, refusalText } from './refusal-text.ts'
 
-/** One field of a question before an action. */
+/** One input field of a dialog that asks before an action. */
 export interface Ask {
-  /** As in the question of the API: the server's errors find their field by it. */
+  /** The field's name in the API, by which the server's errors are shown beside it. */
   readonly name: string
   readonly label: string
   readonly hint?: string | undefined
@@ -26,15 +26,17 @@ interface AskDialogProps {
   readonly fields?: readonly Ask[]
   readonly children?: ComponentChildren
   readonly back?: string
-  /** Absent: the dialog only says why the action is not possible. */
+  /** The label of the action's button. If undefined, the dialog only says why the action is not possible. */
   readonly action: string | undefined
   readonly danger?: boolean
-  /** May throw what the server says: it is shown beside its field, or below. `first`: the values when it opened. */
+  /**
+   * Runs the action. A refusal that it throws is shown beside its field, or below all. `first` has the initial values.
+   */
   readonly onAction: (values: Values, first: Values) => Promise<void>
   readonly onClose: () => void
 }
 
-/** A question with some fields. What is missing or wrong is said beside the field. */
+/** A dialog with input fields. It shows each missing or wrong value beside its field. */
 export function AskDialog({ fields = [], back, children, onAction, ...dialog }: AskDialogProps) {
   const { texts, format, refresh } = usePortal()
   const [first] = useState<Values>(() =>
@@ -52,7 +54,7 @@ export function AskDialog({ fields = [], back, children, onAction, ...dialog }: 
     } catch (error) {
       const text = refusalText(error, texts, format)
       if (isChangedMeanwhile(error)) {
-        // The page behind has the new values.
+        // The page behind the dialog reloads, so that it shows the current values.
         refresh()
         toast(text, '', 'bad')
         return dialog.onClose()

@@ -4,7 +4,7 @@ import type { CompanyChoice } from '../api/index.ts'
 import { act, base, usePortal } from './context.ts'
 import { Trouble } from './trouble.tsx'
 
-/** The companies that somebody can choose. One without a contract says which has it. */
+/** The list of companies that the person can choose. A company without a contract names the one that has it. */
 export function Companies() {
   const { texts, me, onMe } = usePortal()
   const words = texts.companies
@@ -12,7 +12,7 @@ export function Companies() {
   const enter = async ({ taxId }: CompanyChoice) => {
     try {
       onMe(await act('switchCompany', { taxId }))
-      // Whoever came for a certain page goes on to it.
+      // From the list of companies, the person goes on to the first page. At any other address, they stay.
       if (placeOf(base).path === 'companies') go(base)
     } catch (error) {
       setTrouble(error)

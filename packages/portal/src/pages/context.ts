@@ -12,9 +12,9 @@ export interface Portal {
   readonly texts: Texts
   readonly format: Format
   readonly me: Me
-  /** Somebody signed in, or changed the company. */
+  /** Called when somebody has signed in or out, or has switched the company. */
   readonly onMe: (me: Me | null) => void
-  /** Something has changed: every page asks again. */
+  /** Makes every page read its data again, after something has changed. */
   readonly refresh: () => void
 }
 

@@ -1,7 +1,7 @@
 import type { Demand } from '../api/index.ts'
 import type { Wording } from './history-text.ts'
 
-/** First the products that were refused, then those that come closest to the contract. */
+/** Sorts products by need: first those with refusals, then those whose use comes closest to the contract. */
 export function mostNeeded(products: readonly Demand[]): readonly Demand[] {
   const share = ({ peak, contracted }: Demand): number => (contracted === 0 ? 0 : peak / contracted)
   return products.toSorted((a, b) => b.denied - a.denied || share(b) - share(a))

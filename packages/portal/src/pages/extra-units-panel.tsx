@@ -6,7 +6,7 @@ export type ExtraUnitsRow = NonNullable<Licenses['extraUnits']>[number]
 
 interface ExtraUnitsPanelProps {
   readonly licenses: Licenses
-  /** Absent: this person cannot change the contract. */
+  /** Removes a row of extra units. Absent if the person cannot change the contract. */
   readonly onRemove?: ((row: ExtraUnitsRow) => void) | undefined
 }
 

@@ -2,7 +2,7 @@ import { Panel, Rows, Two } from '@tranca/web'
 import type { Demand } from '../api/index.ts'
 import { usePortal } from './context.ts'
 
-/** Which features have used each product: reports, portals and APIs share one. Nothing if no cluster has said it. */
+/** The panel that shows which features have used each product. It is hidden if no cluster has reported that. */
 export function FeaturesPanel({ products }: { products: readonly Demand[] }) {
   const { texts, format } = usePortal()
   const words = texts.byFeature

@@ -67,7 +67,7 @@ export function Frame({ path, query, onLanguage }: FrameProps) {
   )
 }
 
-/** What keeps a customer from working with the portal. */
+/** Shows what the customer must resolve before they can work with the portal. */
 function Waiting({ path }: { path: string }) {
   const { texts, me } = usePortal()
   const { company } = me
@@ -159,7 +159,7 @@ function CompanyFacts() {
   const { nowMs } = useLive()
   const { company } = me
   if (company === undefined) return <dl class="facts" />
-  // Of several contracts, the one that must be renewed matters.
+  // Of several contracts, the frame shows the one that must be renewed next.
   const ending = me.contractEnds?.find(({ days }) => days > 0)
   const contractUntil = company.contractUntil && (ending?.until ?? company.contractUntil)
   const state = ending === undefined ? 'running' : 'ending'
@@ -268,7 +268,7 @@ function Menu({ pages: own, page }: { pages: readonly PortalPage[]; page: Portal
   )
 }
 
-/** Cases that wait at the desk. */
+/** Returns the count of open cases at the desk. */
 function useCases(): number {
   const { me } = usePortal()
   const { beat } = useLive()
@@ -285,7 +285,7 @@ function useCases(): number {
 
 const troubled = new Set(['late', 'contingency', 'expired', 'duplicate', 'revoked'])
 
-/** Installations of the customer that need somebody. */
+/** Returns the count of the customer's installations that need attention. */
 function useTroubles(): number {
   const { me } = usePortal()
   const { beat } = useLive()

@@ -2,12 +2,12 @@ import type { Format } from '@tranca/web'
 import type { ContractChange, History, Undistributed } from '../api/index.ts'
 import type { Texts } from '../texts/index.ts'
 
-/** What turns the ids and codes of the audit into words. */
+/** The texts, formats and names with which the audit's ids and codes are turned into words. */
 export interface Wording {
   readonly texts: Texts
   readonly format: Format
   readonly productName: (id: number) => string
-  /** By the id of the installation. */
+  /** The alias of each installation, by its id. */
   readonly aliases?: ReadonlyMap<string, string>
 }
 
@@ -64,7 +64,7 @@ export function detailText(line: Pick<History, 'action' | 'target' | 'detail'>, 
   return sentences([...(about ? [about] : []), ...fields])
 }
 
-/** `Full user: 20 → 10` */
+/** Describes one changed value, such as `Full user: 20 → 10`. */
 export function differenceText({ field, from, to }: Difference, wording: Wording): string {
   const { texts, productName } = wording
   const product = /^product (\d+)$/.exec(field)?.[1]
@@ -87,7 +87,7 @@ function fieldLabel(field: string, { texts, format, productName }: Wording): str
   )
 }
 
-/** `Head office: Full user 12 → 6, Light user 30 → 15; Factory: Full user 8 → 4` */
+/** Describes changed shares, such as `Head office: Full user 12 → 6, Light user 30 → 15; Factory: Full user 8 → 4`. */
 export function sharesText(shares: readonly Share[], { texts, format }: Wording): string {
   const places = new Map<string, string[]>()
   for (const { alias, use, name, from, to } of shares) {
@@ -107,7 +107,9 @@ export function unitsText(
   return products.map(({ name, units }) => `${format.number(units)} × ${name}`).join(', ')
 }
 
-/** The audit is never rewritten, so older lines have their changes as short texts. */
+/**
+ * Describes a change that is stored as a short text. Older lines have such texts, because the audit is never rewritten.
+ */
 function changeText(action: string, change: string, wording: Wording): string {
   if (action === 'publishCatalog') return wording.texts.catalog.change(change)
   const [, id, use = '', product, units] = /^(\S+) (production|development) (\d+): (\d+)$/.exec(change) ?? []
@@ -146,7 +148,7 @@ function valueText(name: string, value: unknown, wording: Wording): string {
   return Object.hasOwn(words, name) ? wordOf(words[name]!, text) : (aliases?.get(text) ?? text)
 }
 
-/** Codes come from the store: what every object has is no word. */
+/** Returns the word for a code, or the code itself. Inherited properties such as `constructor` do not count as words. */
 const wordOf = (words: Names, code: string): string => (Object.hasOwn(words, code) ? words[code]! : code)
 
 const sentences = (parts: readonly string[]): string => parts.join('; ')

@@ -7,11 +7,11 @@ import { useProductNames } from './use-product-names.ts'
 
 interface HistoryProps {
   readonly history: readonly History[]
-  /** The history calls these by their names. */
+  /** The installations that the history shows by their alias instead of their id. */
   readonly installations?: readonly { readonly installation: string; readonly alias: string }[]
 }
 
-/** What people and clusters did with a thing. */
+/** The panel that lists what people and clusters did with a customer, contract or installation. */
 export function HistoryPanel({ history, installations = [] }: HistoryProps) {
   const { texts, format } = usePortal()
   const { nowMs } = useLive()

@@ -2,7 +2,7 @@ import type { Format } from '@tranca/web'
 import type { Installation } from '../api/index.ts'
 import type { Wording } from './history-text.ts'
 
-/** `Full user: 12; Cores: 8`. Users, cores and connections are different units, so there is no sum. */
+/** Lists an installation's units, such as `Full user: 12; Cores: 8`. Units of different products are never added up. */
 export function unitsText({ products }: Installation, format: Format, shownMax = products.length): string {
   const shown = products.slice(0, shownMax).map(({ name, units }) => `${name}: ${format.number(units)}`)
   const more = products.length - shown.length
@@ -11,7 +11,7 @@ export function unitsText({ products }: Installation, format: Format, shownMax =
 
 const urgency = { production: 0, shared: 0, development: 1, homologation: 2 } as const
 
-/** The installation that a form offers first: people work in production. */
+/** Returns the installation that a form offers first. Production is preferred, because people work there. */
 export function mostImportant<One extends Pick<Installation, 'type'>>(all: readonly One[]): One | undefined {
   return all.toSorted((a, b) => urgency[a.type] - urgency[b.type])[0]
 }

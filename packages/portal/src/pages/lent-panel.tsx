@@ -2,7 +2,7 @@ import { Panel, Rows } from '@tranca/web'
 import type { Installation } from '../api/index.ts'
 import { usePortal } from './context.ts'
 
-/** Units that sites of this cluster have from it. */
+/** The panel of the units that this cluster has lent to its sites. */
 export function LentPanel({ one: { lent = [] } }: { one: Pick<Installation, 'lent'> }) {
   const { texts, format } = usePortal()
   const words = texts.lent

@@ -25,7 +25,7 @@ import { PasswordPage } from './password.tsx'
 import { SecondFactor } from './second-factor.tsx'
 import { SignIn } from './sign-in.tsx'
 
-/** Pages ask again this often without an action: authorizations change once a day. */
+/** The interval at which pages reload their data. It can be long, because authorizations change once a day. */
 const beatMs = 30_000
 
 function App() {
@@ -51,7 +51,7 @@ function App() {
   }, [])
   const isInside = known?.me !== null
   useEffect(() => {
-    // A page that lost the service for a moment stays as it is.
+    // An open page stays as it is if the service is unreachable for a moment.
     if (isInside) {
       const company = server.headers['tranca-company']
       read('me', {}).then(

@@ -6,7 +6,10 @@ import { CopyField } from './copy-field.tsx'
 import { Trouble } from './trouble.tsx'
 import { useRead } from './use-read.ts'
 
-/** An id with its one-time code. It is shown once, so the way out says that the line was kept. */
+/**
+ * The dialog that shows a new id with its one-time code. The code is shown only once, so the closing button confirms
+ * that it was saved.
+ */
 export function NewIdDialog({ made, onClose }: { made: NewInstallation; onClose: () => void }) {
   const { texts, format } = usePortal()
   const words = texts.newId

@@ -2,7 +2,7 @@ import { Icon } from '@tranca/web'
 import type { ComponentChildren } from 'preact'
 import { listPath, usePortal } from './context.ts'
 
-/** Title of a page, a quiet word beside it, and its actions. */
+/** The head of a page, with its title, a subtitle and its actions. */
 export function PageHead({
   title,
   aside,

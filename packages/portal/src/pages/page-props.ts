@@ -1,4 +1,4 @@
 export interface PageProps {
-  /** Sort, filters and page of its list. */
+  /** The query of the page's address, with the sort order, filters and page number of its list. */
   readonly query: URLSearchParams
 }

@@ -25,9 +25,9 @@ import { TodayPage } from './desk/today.tsx'
 import type { PageProps } from './page-props.ts'
 
 export interface PortalPage {
-  /** Its address below `/portal/`. */
+  /** The page's address below `/portal/`. */
   readonly path: string
-  /** Its name in the texts. */
+  /** The key of the page's title in the texts. */
   readonly name: keyof Texts['pages']
   readonly area: 'customer' | 'desk'
   readonly group: keyof Texts['groups']
@@ -37,7 +37,7 @@ export interface PortalPage {
 const desk = { area: 'desk' } as const
 const customer = { area: 'customer', group: 'company' } as const
 
-/** All pages, in the order of the menu. The first one of a person is where the portal opens. */
+/** All pages, in the order of the menu. The portal opens on the first one that the person may see. */
 export const pages: readonly PortalPage[] = [
   { path: 'desk/today', name: 'today', ...desk, group: 'work', view: TodayPage },
   { path: 'desk/emergencies', name: 'emergencies', ...desk, group: 'work', view: EmergenciesPage },

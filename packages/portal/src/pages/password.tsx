@@ -4,7 +4,7 @@ import { act, base } from './context.ts'
 import { Lone, type LoneProps } from './lone.tsx'
 import { refusalText } from './refusal-text.ts'
 
-/** As the server wants it. */
+/** The minimum length of a password, the same as on the server. */
 const sizeMin = 10
 
 /** The page behind the link of an invitation, or of a forgotten password. */

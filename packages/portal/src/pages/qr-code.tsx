@@ -1,8 +1,8 @@
 import { encode } from 'uqr'
 
-/** Bytes that a code can hold with the least correction. */
+/** The bytes that a QR code can hold at the lowest level of error correction. */
 const sizeMax = 2_900
-/** From here on a camera needs a larger picture. */
+/** The size of a QR code, in modules, from which a camera needs a larger picture. */
 const fineSize = 80
 
 /** A text as a QR code, always dark on light, so that cameras read it. */

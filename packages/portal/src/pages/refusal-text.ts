@@ -13,7 +13,7 @@ export function refusalText(error: unknown, texts: Texts, format: Format): strin
   if (!(error instanceof Problem)) return texts.unreachable
   const { value, expected, next, remainingMs, now = {} } = error.fields
   const facts = {
-    // Texts come as JSON.
+    // The server sends the value as JSON, so the quotes around a text are removed.
     value: value === undefined || value === 'absent' ? '' : String(value).replace(/^"(.*)"$/, '$1'),
     expected: expected === undefined ? '' : String(expected),
     next: typeof next === 'string' ? format.calendarDay(next) : '',

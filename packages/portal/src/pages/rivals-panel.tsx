@@ -2,7 +2,7 @@ import { Panel, Rows, useLive } from '@tranca/web'
 import type { Rival } from '../api/index.ts'
 import { usePortal } from './context.ts'
 
-/** Two clusters use one id: somebody chooses the one that stays. */
+/** The panel in which somebody chooses one of two clusters that use the same id. */
 export function RivalsPanel({
   rivals,
   foot,

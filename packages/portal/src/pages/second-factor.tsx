@@ -6,7 +6,7 @@ import { CopyField } from './copy-field.tsx'
 import { QrCode } from './qr-code.tsx'
 import { refusalText } from './refusal-text.ts'
 
-/** Ties an authenticator program to the account. */
+/** The form that connects an authenticator app to the account. */
 export function SecondFactor({ onDone }: { onDone?: () => void }) {
   const { texts, format, onMe } = usePortal()
   const words = texts.secondFactor

@@ -2,7 +2,7 @@ import { Notice, Problem } from '@tranca/web'
 import { usePortal } from './context.ts'
 import { refusalText } from './refusal-text.ts'
 
-/** Why a page has no data. */
+/** The notice that says why a page has no data. */
 export function Trouble({ error }: { error: unknown }) {
   const { texts, format } = usePortal()
   // The frame says already that this company has no contract, and which one has it.

@@ -9,7 +9,7 @@ export function useProductNames(): (id: number) => string {
     if (me.desk === undefined) return
     read('products', {}).then(
       ({ products }) => setNames(new Map(products.map(({ id, name }) => [id, name]))),
-      // The page reports that the service does not answer.
+      // The error is ignored here, because the page itself reports that the service does not answer.
       () => undefined,
     )
   }, [me.desk])

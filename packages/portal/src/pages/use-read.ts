@@ -4,7 +4,7 @@ import type { Question, Reads, RouteAnswer } from '../api/index.ts'
 import { read } from './context.ts'
 
 export interface Known<Value> {
-  /** Undefined until the first answer. A failure keeps the last one. */
+  /** The last answer, or undefined until the first. A failed request keeps the last one. */
   readonly value: Value | undefined
   readonly trouble: unknown
 }

@@ -6,7 +6,7 @@ import type { Service } from '../service.ts'
 import type { Db, Tx } from '../store/store.ts'
 import { addAccount, addMember, lockPeople, type Membership, removeMember, sendLink } from './members.ts'
 
-/** Open invitations of one customer. */
+/** The limit on the open invitations of one customer. */
 const INVITATIONS_MAX = 500
 
 /**
@@ -42,7 +42,11 @@ export async function invite(
   else await write(service, tx, { ...person, customer }, 'invitationToAccept', data)
 }
 
-/** @returns false: there is no such invitation */
+/**
+ * Accepts or declines an invitation.
+ *
+ * @returns false if there is no such invitation
+ */
 export async function answerInvitation(
   service: Service,
   tx: Tx,

@@ -17,7 +17,7 @@ export interface Membership {
 export async function addMember(service: Service, tx: Tx, membership: Membership): Promise<void> {
   const { email, name, role, customer } = membership
   await addAccount(service, tx, membership)
-  // The name of an account that nobody uses yet may come from the invitation of another customer.
+  // An unused account gets this name, because its present one may come from another customer's invitation.
   await tx
     .updateTable('people')
     .set({ name })
@@ -66,20 +66,20 @@ export async function deleteUnusedAccount(tx: Tx, email: string): Promise<void> 
     .execute()
 }
 
-/** Tells a second factor from a later one, without showing its secret. */
+/** Returns an id that distinguishes a second factor from a later one, without revealing its secret. */
 export const factorIdOf = (totp: string): string => digestOf(['second factor', totp])
 
-/** The person is signed out, and the next sign-in needs only the password. */
+/** Removes a person's second factor and signs them out. The next sign-in needs only the password. */
 export async function resetSecondFactor(tx: Tx, email: string): Promise<void> {
   await tx.updateTable('people').set({ totp: '', totpDraft: '' }).where('email', '=', email).execute()
   await tx.deleteFrom('tokens').where('email', '=', email).where('kind', '=', 'signIn').execute()
 }
 
 /**
- * Writes a letter with a link to choose a password.
+ * Queues an e-mail with a link for choosing a password.
  *
- * @param of `customer`: whom the person is invited to, empty for the desk; `taxId`: the link also accepts the invitation
- * of this company's customer
+ * @param of `customer` is the inviting customer, or empty for the desk. With `taxId`, the link also accepts the
+ * invitation of that company's customer.
  * @returns the link
  */
 export async function sendLink(
@@ -145,7 +145,7 @@ export async function personOf(db: Db, customer: string, email: string): Promise
   return found
 }
 
-/** Changes of a customer's people wait here for each other. */
+/** Locks a customer's people, so that changes of them run one at a time. */
 export async function lockPeople(tx: Tx, customer: string): Promise<void> {
   await tx.selectFrom('customers').select('id').where('id', '=', customer).forUpdate().execute()
 }

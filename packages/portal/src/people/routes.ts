@@ -165,7 +165,7 @@ export async function keepOneAdministrator(
   email: string,
   role: Role | undefined,
 ): Promise<void> {
-  // Two administrators who remove each other at the same time wait here.
+  // The lock keeps two administrators from removing each other at the same time.
   await lockPeople(tx, customer)
   await personOf(tx, customer, email)
   const members = await tx.selectFrom('members').selectAll().where('customer', '=', customer).execute()

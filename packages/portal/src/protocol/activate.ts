@@ -19,9 +19,9 @@ import { blockedBy, endOf, type Found, type Outcome, refused } from './outcome.t
 const DAY_MS = 86_400_000
 
 /**
- * Binds an id to the cluster that shows its one-time code.
+ * Binds an id to the cluster that presents its one-time code.
  *
- * @param isOffline people carry the request: the authorization lasts longer
+ * @param isOffline true if people carry the request, which makes the authorization last longer
  */
 export async function activate(
   service: Service,
@@ -37,7 +37,8 @@ export async function activate(
   const { id, customer } = installation
   const { clusterUuid, publicKey, cluster, members, version } = request
   const { binding } = installation
-  // The answer to the first attempt was lost. Later a copy would do it, too, and never be found by its refreshes.
+  // A repeated activation is accepted only at first, for a lost answer. Later, a copy of the cluster could use it to
+  // escape detection.
   const isAgain =
     binding?.clusterUuid === clusterUuid &&
     binding.publicKey === publicKey &&
@@ -90,8 +91,8 @@ function isRight({ installation }: Found, code: string, nowMs: number): boolean 
 }
 
 /**
- * An administrator has changed the id of a cluster that works: its new key takes the place of the old one. So the old id has no
- * units, and the cluster is not lost.
+ * Frees the earlier ids of a running cluster whose id an administrator has changed. Its new key replaces the old one,
+ * so the old id has no units, and the cluster does not count as lost.
  */
 async function returnEarlierIds(tx: Tx, contract: string, publicKey: string): Promise<void> {
   await tx
@@ -115,8 +116,8 @@ function idsOfCluster(tx: Tx, customer: string, publicKey: string) {
 }
 
 /**
- * An installation with a hardlock that this cluster had until now: it ends here, and its units go along. Both together never
- * count.
+ * Ends the hardlock installation that this cluster had until now, and moves its units to the new id. The two never
+ * count together.
  */
 async function replace(service: Service, tx: Tx, { installation }: Found, old: string): Promise<void> {
   const { id, customer, contract } = installation
@@ -126,7 +127,7 @@ async function replace(service: Service, tx: Tx, { installation }: Found, old: s
     .where('id', '=', old)
     .where('contract', '=', contract)
     .where('state', '=', 'bound')
-    // Its cluster was never activated. An activated one is given up by itself, or by an administrator.
+    // Only an installation that was never activated can be replaced. An activated one must be given up first.
     .where('binding', 'is', null)
     .where('id', '!=', id)
     .executeTakeFirst()

@@ -60,7 +60,7 @@ export async function answerCluster(service: Service, text: string, arrival: Arr
   )
 }
 
-/** The outcome of a request, signed. */
+/** Signs the outcome of a cluster's request. */
 export async function signed(
   service: Service,
   {
@@ -71,7 +71,7 @@ export async function signed(
   }: Pick<ActivationRequest, 'installationId' | 'kind' | 'nonce' | 'trustedKeys'>,
   outcome: Outcome,
 ): Promise<Answered> {
-  // The answer has the successions of its key, so that they are there once.
+  // The successions are taken out of the key, because the answer carries them once itself.
   const { successions = [], ...key } = outcome.key ?? {}
   const body = {
     format: 1 as const,
@@ -153,7 +153,7 @@ function work(
   }
 }
 
-/** The signing process has signed keys for this id: the store has lost it with a restored backup. */
+/** Records a cluster whose id the signing process knows and the store does not, as after a restore from a backup. */
 async function keepStranger({ signer, now }: Service, tx: Tx, request: ActivationRequest): Promise<void> {
   if (request.kind !== 'refresh') return
   const { installationId: installation, cluster } = request
@@ -167,12 +167,12 @@ async function keepStranger({ signer, now }: Service, tx: Tx, request: Activatio
     .execute()
 }
 
-/** Refuses whoever does not have the key of the cluster that has the id. */
+/** Returns a refusal if the request was not signed by the cluster that has the id. */
 function strangerIn(found: Found, request: SignedRequest): Outcome | undefined {
   const { binding } = found.installation
   const { body } = request
   const publicKey = body.kind === 'activate' ? body.publicKey : binding?.publicKey
-  // The store is older than the activation: a new code from the portal binds the cluster again.
+  // Without a stored public key, the store predates the activation. A new code from the portal binds the cluster again.
   if (publicKey === undefined) return endOf(found, 0) ?? refused('codeInvalid')
   const verified = verifyRequest(request, publicKey)
   if (verified.ok) return undefined
@@ -205,11 +205,11 @@ async function emergency(service: Service, found: Found, request: SignedRequest)
 async function giveUp(service: Service, tx: Tx, found: Found, request: ReleaseRequest): Promise<Outcome> {
   const { installation, contract } = found
   const { id, customer, state, binding } = installation
-  // The answer to the first attempt was lost.
+  // An id that is already released gets the same answer again, because the first answer may have been lost.
   if (state === 'released') return {}
   if (isRefusedCopy(binding!, request)) return blockedBy(found)
   if (state === 'duplicate') {
-    // The copy would end the id of the cluster that people work with.
+    // A copy of the cluster must not be able to end the id of the cluster that people work with.
     const { head, left } = binding!.chain
     const detail = { cluster: head.cluster, other: left[0]?.cluster ?? head.cluster }
     return refused('duplicate', { ...detail, since: dayOf(service.now(), contract.utcOffsetMinutes) })
@@ -220,7 +220,7 @@ async function giveUp(service: Service, tx: Tx, found: Found, request: ReleaseRe
   return {}
 }
 
-/** The desk sees the last refusal; the audit has each new kind of it. */
+/** Records a refusal. The desk sees the last one, and the audit gets a line whenever the cause changes. */
 async function keepRefusal(
   service: Service,
   tx: Tx,
@@ -231,7 +231,7 @@ async function keepRefusal(
   const { id, customer, refusal } = installation
   const atMs = service.now()
   const cluster = 'cluster' in request ? request.cluster : ''
-  // Whoever types an old id into a new cluster is not the cluster that had it.
+  // Only a refresh shows that the old cluster is alive. An activation with the old id comes from another cluster.
   const isAlive = type === 'retired' && request.kind === 'refresh' && installation.binding !== null
   await tx
     .updateTable('installations')

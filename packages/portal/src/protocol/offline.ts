@@ -26,7 +26,7 @@ const check: Check<Asked> = (value, field) => {
   return hasCode ? byCode(value, field) : byFile(value, field)
 }
 
-/** For places without network: people carry the request and its answer. */
+/** The action for clusters without network, whose request and answer are carried by people. */
 export const offlineActions: Pick<ActionRoutes, 'offlineRequest'> = {
   offlineRequest: {
     for: 'technical',
@@ -49,7 +49,7 @@ async function fromFile(visit: Visit, text: string): Promise<Answered> {
   return answerCluster(visit.service, text, { isOffline: true })
 }
 
-/** A person who has signed in types the code, in place of the cluster's signature. */
+/** Renews from a request code. The signed-in person who types it stands in for the cluster's signature. */
 async function fromCode(
   visit: Visit,
   { installation: id, code }: { installation: string; code: string },

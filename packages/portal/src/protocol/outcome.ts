@@ -5,7 +5,7 @@ import type { ContractRow } from '../installations/authorize.ts'
 import type { InstallationRow } from '../installations/state.ts'
 import type { Binding } from '../store/tables.ts'
 
-/** What a cluster's request came to. A refusal keeps what was written in its transaction. */
+/** The outcome of a cluster's request. A refusal is a value, so that its transaction still commits. */
 export interface Outcome {
   readonly refusal?: ActivationRefusal
   readonly key?: KeyFile
@@ -26,7 +26,7 @@ export function refused(cause: ActivationCause, detail: Omit<ActivationRefusal, 
   return { refusal: { cause, ...Object.fromEntries(texts) } }
 }
 
-/** What people wrote, and names of clusters with their members, may be longer than a signed answer allows. */
+/** Shortens a text to the length that a signed answer allows. People's texts and clusters' names may be longer. */
 function fitting(text: string): string {
   if (Buffer.byteLength(text) <= TEXT_BYTES_MAX) return text
   const letters = [...text].slice(0, TEXT_BYTES_MAX)
@@ -34,7 +34,7 @@ function fitting(text: string): string {
   return `${letters.join('')}…`
 }
 
-/** What ends an installation for every request. */
+/** Returns the refusal that every request gets once the installation has ended, or undefined. */
 export function endOf({ installation, contract }: Found, nowMs: number): Outcome | undefined {
   const { utcOffsetMinutes, validUntil } = contract
   const day = (ms: number) => dayOf(ms, utcOffsetMinutes)
@@ -46,7 +46,7 @@ export function endOf({ installation, contract }: Found, nowMs: number): Outcome
 }
 
 /**
- * An administrator has chosen the other cluster. Both have the same identity, and differ only in their last answer.
+ * Returns true if an administrator has chosen the other copy of this cluster. Copies differ only in their last answer.
  */
 export function isRefusedCopy(
   { refused }: Binding,
@@ -55,7 +55,7 @@ export function isRefusedCopy(
   return [lastNonceHash, nonceHashOf(nonce)].some((hash) => refused.includes(hash))
 }
 
-/** The id belongs to another cluster. */
+/** Returns the refusal for an id that belongs to another cluster. */
 export function blockedBy({ installation, contract }: Found): Outcome {
   const { cluster, boundMs } = installation.binding!
   return refused('blocked', { cluster, since: dayOf(boundMs, contract.utcOffsetMinutes) })

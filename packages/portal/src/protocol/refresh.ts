@@ -15,9 +15,9 @@ import { blockedBy, endOf, type Found, isRefusedCopy, type Outcome, refused } fr
 import { keepUsage } from './usage.ts'
 
 /**
- * Gives a cluster the authorization of the next days. The request has the right signature.
+ * Gives a cluster its authorization for the next days. The caller has checked the request's signature.
  *
- * @param isOffline people carry the request: the authorization lasts longer
+ * @param isOffline true if people carry the request, which makes the authorization last longer
  */
 export async function refresh(
   service: Service,
@@ -75,7 +75,7 @@ export async function refresh(
   return (await isEulaPending(tx, customer, nowMs, false)) ? { key, notice: 'eulaPending' } : { key }
 }
 
-/** Two clusters live on: renewals stop, and people hear of it once. */
+/** Handles two running clusters with the same id: renewals stop, and the customer is told once. */
 async function dispute(
   service: Service,
   tx: Tx,

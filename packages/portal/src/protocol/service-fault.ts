@@ -22,7 +22,7 @@ export async function reportingFaults<T>(
   } catch (err) {
     if (err instanceof HttpError) throw err
     loggerOf(service.log).error({ err, installation }, `${kind} of ${installation} failed`)
-    // Today has one notice for a signing process that is down, in place of a case for each cluster.
+    // An unavailable signing process is no case of this cluster, because the page Today has one notice for it.
     if (err instanceof SigningUnavailable) throw err
     if (kind === 'refresh' || kind === 'activate') await keepFault(service, installation, err)
     throw new HttpError(500, 'internal', "the vendor's service has a fault: its log has the cause")

@@ -27,7 +27,7 @@ export async function answerValidation(service: Service, exchange: Exchange): Pr
     const one = await lockInstallation(tx, installationId)
     if (one === undefined || one.installation.revoked !== null || serial > one.installation.serial) return one
     const installed = Math.max(one.installation.installed, serial)
-    // Nobody has signed this request. A cluster that was activated says in its refreshes, with its own key, what it has.
+    // This request is unsigned, so it does not update an activated cluster, which reports its key in signed refreshes.
     await tx
       .updateTable('installations')
       .set({ lastRefreshMs: nowMs, installed })
@@ -41,7 +41,7 @@ export async function answerValidation(service: Service, exchange: Exchange): Pr
   })
   const validated = judgeValidation(found && (await recordOf(service, found, serial)), request, nowMs)
   if (!validated.ok) return exchange.send(403, { error: { code: validated.code, message: validated.reason } })
-  // The cluster accepts the key that signed its license.
+  // The answer is signed with the key that signed the cluster's license, because the cluster accepts that one.
   const license = await service.store.db
     .selectFrom('authorizations')
     .select('keyId')
@@ -65,7 +65,10 @@ async function recordOf({ store, now }: Service, { installation, contract }: Fou
   }
 }
 
-/** Whether the cluster has the key file. If the store has no signature of the last key, it is believed until the renewal. */
+/**
+ * Returns true if the cluster has proved that it has the key file. If the store lacks the last key's signature, the
+ * request is believed until the renewal.
+ */
 async function isFromOwner(tx: Tx, request: ValidationRequest, last: number): Promise<boolean> {
   const { installationId, serial } = request
   const row = await tx

@@ -7,7 +7,7 @@ import { nextTry, triesMax } from './tries.ts'
 const batch = 50
 const answerMs = 10_000
 
-/** Writes an event for each program that wants it, in the transaction in which it happens. */
+/** Queues an event for each webhook that wants it, in the transaction in which the event happens. */
 export async function announce(
   { now, hooks }: Service,
   tx: Tx,
@@ -25,7 +25,7 @@ export async function announce(
   }
 }
 
-/** Sends the events that wait. A program may get one twice, and knows it by its id. */
+/** Sends the queued events. A webhook may get an event twice, and can recognize it by its id. */
 export async function sendEvents({ store, now, hooks, log }: Service): Promise<void> {
   const waiting = await store.db
     .selectFrom('deliveries')
@@ -41,14 +41,18 @@ export async function sendEvents({ store, now, hooks, log }: Service): Promise<v
       secret === undefined ? 'this webhook is no longer configured' : await deliver(url, secret, id, body)
     const isOver = secret === undefined || tries + 1 >= triesMax
     const state = error === '' ? 'sent' : isOver ? 'failed' : 'waiting'
-    // The path of a webhook is often its secret.
+    // Only the host is logged, because the path of a webhook is often its secret.
     if (error !== '') loggerOf(log).warn({ delivery: id, state }, `webhook ${hostOf(url)}: ${error}`)
     const change = { state, tries: tries + 1, nextMs: now() + nextTry(tries), error } as const
     await store.db.updateTable('deliveries').set(change).where('id', '=', id).execute()
   }
 }
 
-/** @returns what went wrong; empty: nothing */
+/**
+ * Posts an event to a webhook.
+ *
+ * @returns the error, or an empty text after a success
+ */
 async function deliver(url: string, secret: string, id: number, body: string): Promise<string> {
   const signature = createHmac('sha256', secret).update(body).digest('hex')
   const headers = {

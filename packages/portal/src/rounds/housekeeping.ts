@@ -8,7 +8,7 @@ const DAY_MS = 86_400_000
 const USAGE_DAYS = 400
 const LETTERS_DAYS = 90
 
-/** Takes out what is too old. */
+/** Deletes the records that are too old. */
 export async function tidy({ store, now }: Service): Promise<void> {
   const dayBefore = (days: number) => new Date(now() - days * DAY_MS).toISOString().slice(0, 10)
   const { db } = store
@@ -18,7 +18,7 @@ export async function tidy({ store, now }: Service): Promise<void> {
     .deleteFrom('strangers')
     .where('atMs', '<', now() - LETTERS_DAYS * DAY_MS)
     .execute()
-  // Of those that count no more, the audit tells what mattered.
+  // Keys that have ended can be deleted, because the audit keeps what mattered about them.
   await forgetEndedKeys(db, dayBefore(1))
   for (const table of ['mails', 'deliveries'] as const) {
     await db
@@ -31,13 +31,13 @@ export async function tidy({ store, now }: Service): Promise<void> {
 
 export interface BackupOptions {
   readonly folder: string
-  /** How many stay. */
+  /** How many backups are kept. */
   readonly keep: number
 }
 
 const name = /^store-[\dTZ-]+\.dump$/
 
-/** Writes the store into one file, whole or not at all. A given server has backups of its own. */
+/** Writes the store into one backup file, atomically. An external PostgreSQL server has its own backups. */
 export async function backUp(
   { store, now }: Service,
   { folder, keep }: BackupOptions,

@@ -9,7 +9,7 @@ import { nextTry, triesMax } from './tries.ts'
 
 export interface Post {
   readonly transport: Pick<Transporter, 'sendMail'>
-  /** `Licenses <licenses@vendor.example>` */
+  /** The sender of the e-mails, such as `Licenses <licenses@vendor.example>`. */
   readonly from: string
 }
 
@@ -28,7 +28,7 @@ export async function sendMails({ store, now, log }: Service, { transport, from 
   const domain = /@([\w.-]+)>?\s*$/.exec(from)?.[1] ?? 'tranca'
   for (const mail of waiting) {
     const { id, messageId, recipient, language, template, data, tries } = mail
-    // A link may open an account: no copy of the store has those that have left the queue.
+    // The link is removed once the e-mail leaves the queue, so that no copy of the store can open an account.
     const { link: _, ...kept } = data
     if (!(await isDue(store.db, mail, now()))) {
       await store.db
@@ -47,7 +47,7 @@ export async function sendMails({ store, now, log }: Service, { transport, from 
     }
     try {
       const { subject, text } = compose(language, template as Template, data)
-      // The id lets mail programs see that two copies are one letter, if this process dies before the next line.
+      // The fixed id lets mail programs recognize a duplicate, which is sent if this process dies right after sending.
       await transport.sendMail({ from, to: recipient, subject, text, messageId: `<${messageId}@${domain}>` })
       change = { state: 'sent', tries: tries + 1, error: '', data: json(kept) }
     } catch (error) {

@@ -16,7 +16,7 @@ export interface RoundsOptions {
 const SECOND_MS = 1_000
 const HOUR_MS = 3_600 * SECOND_MS
 
-/** What the service does by itself. A round that fails is told in the log, and the next one tries again. */
+/** Starts the service's periodic tasks. A round that fails is logged, and the next one tries again. */
 export function startRounds(
   service: Service,
   { post, backup, findUnknownKeys }: RoundsOptions,

@@ -86,7 +86,7 @@ function tellOfContract(
   return tell(service, tx, customer, template, { contract, until })
 }
 
-/** The key that a cluster has reported ends soon, or may end soon, and nobody knows whether the newer one was installed. */
+/** Reminds customers to install the newer key, if the key that their cluster has reported ends soon or may end soon. */
 async function remindOfNewerKeys(service: Service): Promise<void> {
   const { store, now } = service
   const rows = await store.db

@@ -16,10 +16,10 @@ import type { Service } from '../service.ts'
 import type { SignIns } from './sign-ins.ts'
 import { factorOf, type Visit } from './visit.ts'
 
-/** Letters with links that may wait for one person at a time. */
+/** The limit on the password links that may be open for one person at a time. */
 const linksMax = 5
 
-/** What concerns the sign-in itself: these actions see the request with its cookies. */
+/** The actions that change the sign-in itself. Unlike others, they see the HTTP request with its cookies. */
 export const accountActions: Readonly<
   Record<
     AccountAction,
@@ -66,7 +66,7 @@ export const accountActions: Readonly<
         .select((e) => e.fn.countAll<string>().as('waiting'))
         .where('email', '=', email)
         .where('kind', '=', 'password')
-        // Links from before the last new password open nothing.
+        // Links that were made before the last change of the password are void, and do not count.
         .where('mark', '=', person.mark)
         .where('endMs', '>', service.now())
         .executeTakeFirstOrThrow()
@@ -83,12 +83,12 @@ export const accountActions: Readonly<
     if (typeof token !== 'string') throw invalid('token', undefined, 'the token of the link')
     const { sizeMin, sizeMax } = passwordLimits
     if (typeof password !== 'string' || password.length < sizeMin || password.length > sizeMax) {
-      // The value is never repeated.
+      // An error names only the length of the password, never its value.
       const size = typeof password === 'string' ? password.length : undefined
       throw invalid('password', size, `${sizeMin} to ${sizeMax} characters`)
     }
     const found = await findOpenLink(service.store.db, token, service.now())
-    // Before the hash, which takes time on purpose: anybody may come with a link.
+    // The link is checked before the password is hashed, because hashing is slow and anybody can send a request.
     if (found === undefined) throw usedLink()
     const hash = await hashPassword(password)
     return service.store.change(async (tx) => {
@@ -99,7 +99,7 @@ export const accountActions: Readonly<
           ? undefined
           : await tx.selectFrom('companies').select('customer').where('taxId', '=', taxId).executeTakeFirst()
       if (company !== undefined) await answerInvitation(service, tx, { ...company, email, accept: true })
-      // Earlier sign-ins and links end: they have the old mark.
+      // The new password raises the person's mark, which ends all earlier sign-ins and links.
       const { numUpdatedRows } = await tx
         .updateTable('people')
         .set({ password: hash, mark: mark + 1 })

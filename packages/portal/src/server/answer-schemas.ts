@@ -18,9 +18,9 @@ export type Answers = { readonly [Name in keyof Reads | keyof Actions]: RouteAns
 } & { readonly cluster: ClusterAnswer }
 
 interface AnswerSchemas {
-  /** By the names of `Answers`. */
+  /** The schema of each answer, by its name in `Answers`. */
   readonly answers: Readonly<Record<string, Schema>>
-  /** What they refer to, as `#/components/schemas/NAME`. */
+  /** The schemas that the answers refer to, as `#/components/schemas/NAME`. */
   readonly named: Readonly<Record<string, Schema>>
 }
 

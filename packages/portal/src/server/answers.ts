@@ -25,7 +25,7 @@ import type { SignIns } from './sign-ins.ts'
 import { checkAccess, type Visit } from './visit.ts'
 
 const PATH = '/v1/portal/'
-/** Bytes of a question by somebody who is not known yet. */
+/** The size limit of a request from somebody who has not signed in. */
 const ACCOUNT_SIZE_MAX = 16 * 1024
 
 /**
@@ -41,7 +41,7 @@ export async function answerPages(signIns: SignIns, exchange: Exchange): Promise
       const answer = await account(signIns, exchange, await exchange.json(ACCOUNT_SIZE_MAX))
       return exchange.send(200, answer ?? {})
     }
-    // Only somebody who has signed in may send much.
+    // The sign-in is checked before the body is read, because only known people may send large requests.
     const visit = await signIns.of(exchange)
     const body = await exchange.json(name === 'sendTerm' ? termFileMax + ACCOUNT_SIZE_MAX : undefined)
     return exchange.send(200, (await run(own(actions, name), visit, body)) ?? {})
@@ -54,7 +54,7 @@ export async function answerPages(signIns: SignIns, exchange: Exchange): Promise
 
 export const isForPages = (path: string): boolean => path.startsWith(PATH)
 
-/** A route whose check makes the question that its answer wants. */
+/** A route without its types. Its `check` returns the question that its `answer` expects. */
 type AnyRoute = Pick<Route<never, unknown>, 'for' | 'answer'> & { readonly check: Check<unknown> }
 
 async function run(route: AnyRoute | undefined, visit: Visit, question: unknown): Promise<unknown> {
@@ -68,14 +68,14 @@ async function run(route: AnyRoute | undefined, visit: Visit, question: unknown)
   }
 }
 
-/** Errors of the parts below, as problems with a type. */
+/** Converts an error of the lower layers into a problem with a type that the pages know. */
 function forPages(error: unknown): unknown {
   if (error instanceof FieldError) return invalidField(error)
   if (error instanceof SigningUnavailable) return refusal('signingUnavailable', error.message)
   if (error instanceof SigningError && error.code === 'raisedTooOften') {
     return refusal('raisedTooOften', error.message)
   }
-  // Somebody else took the serial number: the next attempt gets another one.
+  // Another request has taken the serial number. The next attempt gets a new one.
   if (error instanceof SigningError) return refusal('changedMeanwhile', error.message)
   return error
 }
@@ -121,7 +121,7 @@ function checked<T>(read: () => T): T {
   }
 }
 
-/** Names come from outside: what every object has is none. */
+/** Looks up a name that a caller has sent. Inherited properties such as `constructor` do not count. */
 function own<Table extends object>(table: Table, name: string): Table[keyof Table] | undefined {
   return Object.hasOwn(table, name) ? table[name as keyof Table] : undefined
 }

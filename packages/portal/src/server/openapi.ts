@@ -41,7 +41,7 @@ const company: Json = {
   schema: { type: 'string' },
 }
 
-/** The routes of a customer are about one company. */
+/** Returns the headers of a route. Those of a customer's pages name the company that they are about. */
 const headersFor = (access: Access): readonly Json[] =>
   access === 'person' || access.startsWith('desk.') ? [] : [company]
 

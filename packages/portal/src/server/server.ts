@@ -24,9 +24,9 @@ import { openApi } from './openapi.ts'
 import { SignIns } from './sign-ins.ts'
 
 export interface ServerOptions {
-  /** `host:port` */
+  /** The address to listen on, as `host:port`. */
   readonly listen: string
-  /** Undefined: plain HTTP, for loopback and for a proxy on the same machine. */
+  /** The TLS credentials. Without them the server uses plain HTTP, for loopback or a proxy on the same machine. */
   readonly credentials?: ServerCredentials | undefined
 }
 
@@ -51,7 +51,7 @@ export async function startServer(service: Service, options: ServerOptions): Pro
     if (exchange.path === VALIDATION_PATH || (exchange.path === '/' && exchange.method === 'POST')) {
       return answerValidation(service, exchange)
     }
-    // What stands after # in the link of a request code stays in the browser.
+    // The link of a request code has the code after `#`, so the code stays in the browser and never arrives here.
     if (exchange.path === `/${REQUEST_CODE_PATH}`) {
       exchange.response.writeHead(302, { location: `${site.path}${REQUEST_CODE_PATH}` }).end()
       return

@@ -17,7 +17,7 @@ export class SignIns {
   readonly attempts: Attempts
   readonly #isTls: boolean
 
-  /** @param isTls browsers reach the portal by HTTPS, here or at a proxy */
+  /** @param isTls true if browsers reach the portal by HTTPS, directly or through a proxy */
   constructor(service: Service, isTls: boolean) {
     this.service = service
     this.attempts = new Attempts(service.now)
@@ -93,7 +93,7 @@ export class SignIns {
   }
 
   /**
-   * Who asks.
+   * Identifies the caller of a request.
    *
    * @throws HttpError `unauthenticated`; `denied` for an action that does not come from a page of the portal
    */
@@ -126,7 +126,7 @@ export class SignIns {
       .select(['email', 'name', 'language', 'totp', 'desk', 'mark'])
       .where('email', '=', token.email)
       .executeTakeFirst()
-    // The password was changed, or the person was removed.
+    // A token ends when its person is removed or changes the password.
     if (person === undefined || person.mark !== token.mark) return undefined
     const companies = await companiesOf(db, person.email)
     return {
@@ -149,7 +149,10 @@ export class SignIns {
       .execute()
   }
 
-  /** The prefix makes browsers insist on HTTPS, this host and no domain. */
+  /**
+   * The name of the sign-in cookie. The prefix `__Host-` makes browsers accept it only over HTTPS, and only for this
+   * host.
+   */
   get #cookie(): string {
     return this.#isTls ? '__Host-tranca-portal' : 'tranca-portal'
   }
@@ -165,7 +168,11 @@ export class SignIns {
   }
 }
 
-/** A link to an export cannot have a header. @throws HttpError `invalid` */
+/**
+ * Returns the company that a request names in its header, or in its query, because a download link has no headers.
+ *
+ * @throws HttpError `invalid`
+ */
 function namedCompany(exchange: Exchange): string | undefined {
   const header = exchange.header('tranca-company')
   if (header === undefined) return exchange.query.get('company') ?? undefined

@@ -3,14 +3,14 @@ import { refusal } from '../refusals.ts'
 import type { Service } from '../service.ts'
 import type { Db } from '../store/store.ts'
 
-/** Somebody who has signed in, and asks something. */
+/** A request from somebody who has signed in. */
 export interface Visit {
   readonly service: Service
   readonly email: string
   readonly person: PersonRow
   readonly companies: readonly CompanyChoice[]
   readonly company: CompanyChoice | undefined
-  /** Goes into the header `Tranca-Page` of every action; empty for programs. */
+  /** The token that every action must send in the header `Tranca-Page`. It is empty for programs. */
   readonly page: string
   readonly address: string
   readonly agent: string
@@ -26,8 +26,8 @@ export interface PersonRow {
 }
 
 /**
- * Who may ask. `person`: everybody who has signed in. The customer's roles belong to the company that was chosen; a larger
- * role has the rights of the smaller ones.
+ * The role that a route requires. `person` means anybody who has signed in. Customer roles apply to the chosen company,
+ * and a higher role includes the lower ones.
  */
 export type Access = 'person' | CustomerRole | `desk.${DeskRole}`
 
@@ -64,7 +64,7 @@ export function companyOf({ company }: Visit): CompanyChoice {
   return company
 }
 
-/** Those who can do harm to others prove themselves twice. */
+/** Returns the state of a person's second factor. People whose role can harm others must have one. */
 export function factorOf({
   person,
   companies,

@@ -90,7 +90,7 @@ const steps: Readonly<Record<string, readonly string[]>> = {
   '0004-signature': [`alter table authorizations add column signature text not null default ''`],
   '0005-lost-clusters': [
     `alter table installations add column freed text not null default '', add column heard_ms bigint`,
-    // Until this step, units were free as soon as an id was given up, and nobody counted how often.
+    // Before this migration, giving up an id freed its units at once. Those ids count as confirmed losses.
     `update installations set freed = 'confirmed' where state = 'released'`,
     `create table strangers (installation text primary key, cluster text not null, at_ms bigint not null)`,
   ],
@@ -128,7 +128,7 @@ const steps: Readonly<Record<string, readonly string[]>> = {
   ],
   '0013-former-ids': [
     `alter table installations add column former_ids jsonb not null default '[]'`,
-    // The audit has the changes of an id that happened before this step.
+    // The former ids of existing installations are taken from the audit, which has recorded each change of an id.
     `with recursive step (id, former) as (
         select detail::jsonb->>'to', target from audit where action = 'moveInstallation'
         union select detail::jsonb->>'replacedBy', target from audit where action = 'releaseInstallation'

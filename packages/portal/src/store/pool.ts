@@ -6,9 +6,9 @@ const connectionsMax = 10
 const KEEP_ALIVE_MS = 30_000
 
 interface TimeLimits {
-  /** For a new connection, or for a free one. */
+  /** The time limit for opening a connection, or for getting a free one from the pool. */
   readonly connectMs: number
-  /** For one statement, which may wait for the locks of a large import. */
+  /** The time limit for one statement, which may wait for the locks of a large import. */
   readonly queryMs: number
 }
 
@@ -25,15 +25,15 @@ export function openPool(
     keepAlive: true,
     keepAliveInitialDelayMillis: KEEP_ALIVE_MS,
     types: {
-      // All our numbers are instants and counts below 2^53.
+      // `bigint` columns are read as numbers, because all of ours are instants and counts below 2^53.
       getTypeParser: ((oid: number, format: 'text') =>
         oid === pg.types.builtins.INT8
           ? Number
           : pg.types.getTypeParser(oid, format)) as typeof pg.types.getTypeParser,
     },
   })
-  // A connection that breaks is replaced, and its next query says what is wrong. It breaks while it is idle, or between the
-  // statements of a transaction: without these listeners, either ends the process.
+  // Without these listeners, a connection that breaks while idle or inside a transaction would end the process. The
+  // pool replaces it, and the next query reports the error.
   pool.on('error', () => undefined)
   pool.on('connect', (client) => void client.on('error', () => undefined))
   return {

@@ -30,7 +30,7 @@ import {
 
 /** A PostgreSQL server of the system that works for this service alone, in one folder. */
 export interface PrivateServer {
-  /** For a client: it listens only on a socket in its folder. */
+  /** The address for a client. The server listens only on a socket in its folder. */
   readonly address: { readonly host: string; readonly user: string; readonly database: string }
   /** Writes everything into a new file, and waits for the disk. */
   dump(file: string): Promise<void>
@@ -40,17 +40,19 @@ export interface PrivateServer {
 }
 
 export interface PrivateServerOptions {
-  /** If a service has the folder, its server is used. Otherwise that is an error. */
+  /** If true, the server of a service that is running in the folder is used. If false, such a service is an error. */
   readonly isGuest: boolean
   readonly logger: Logger
-  /** A store that is not whole yet has another name, so no service takes it for an empty one. */
+  /**
+   * The name of the data directory. An unfinished store has another name, so that no service takes it for an empty one.
+   */
   readonly data?: string
 }
 
 const [user, database] = ['tranca', 'postgres']
-/** What a socket's path may have, less the name of the socket. */
+/** The limit on the folder's path: the longest path of a Unix socket, less the socket's name. */
 const FOLDER_BYTES_MAX = 107 - '/.s.PGSQL.5432'.length
-/** What may be there before the first store is whole. */
+/** The files that may be in the folder before its first store is complete. */
 const ownNames = /^(data\.draft|service\.pid.*|lost\+found)$/
 const START_TRIES = 40
 const PAUSE_MS = 250
@@ -155,7 +157,7 @@ function programsFor(folder: string, data: string): string {
   throw new FieldError('store', folder, expected)
 }
 
-/** An empty store. It gets its name when it is whole. */
+/** Creates an empty store. Its directory gets its final name only when it is complete. */
 async function makeData(folder: string, { data, programs, who }: Parts): Promise<void> {
   const draft = `${data}.draft`
   rmSync(draft, { recursive: true, force: true })
@@ -169,7 +171,7 @@ async function makeData(folder: string, { data, programs, who }: Parts): Promise
   renameFor(draft, data)
 }
 
-/** Gives a folder its name, also after a power cut. */
+/** Renames a folder, and syncs the change so that it survives a power cut. */
 export function renameFor(from: string, to: string): void {
   renameSync(from, to)
   const handle = openSync(dirname(to), 'r')
@@ -177,7 +179,7 @@ export function renameFor(from: string, to: string): void {
   closeSync(handle)
 }
 
-/** What a killed service may have left: a server that still runs, or only the file with its number. */
+/** Ends what a killed service may have left: a PostgreSQL server that still runs, or only its pid file. */
 async function endLeftover(folder: string, { data, programs, who }: Parts): Promise<void> {
   const file = join(data, 'postmaster.pid')
   if (!existsSync(file)) return
@@ -187,7 +189,7 @@ async function endLeftover(folder: string, { data, programs, who }: Parts): Prom
       if (existsSync(file)) throw error
     })
   }
-  // Its number may belong to another process by now; PostgreSQL would refuse to start because of that one.
+  // The pid file is removed, because PostgreSQL would refuse to start if another process now has that pid.
   rmSync(file, { force: true })
 }
 
@@ -206,14 +208,14 @@ async function launch(folder: string, { data, programs, who }: Parts, logger: Lo
     port: '5432',
     max_connections: '40',
     unix_socket_permissions: '0700',
-    // The service itself speaks of statements that fail.
+    // PostgreSQL need not log failed statements, because the service reports them itself.
     log_min_messages: 'log',
     log_checkpoints: 'off',
     log_line_prefix: '',
   }
   const args = attachedArguments(programs, data, settings)
   for (let attempt = 1; ; attempt++) {
-    // In a group of processes of its own: Ctrl+C is for the service.
+    // The server gets its own process group, so that Ctrl+C reaches only the service.
     const child = spawn('/bin/sh', args, {
       ...who,
       cwd: '/',
@@ -237,7 +239,7 @@ async function launch(folder: string, { data, programs, who }: Parts, logger: Lo
       })
       return child
     }
-    // The last processes of a server that was killed need a moment.
+    // The start is retried only while the last processes of a killed server are still ending.
     if (!said.includes('is still in use') || attempt === START_TRIES) {
       throw new StoreError(`PostgreSQL does not start in ${folder}: ${said.trim()}`)
     }

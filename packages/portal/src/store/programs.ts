@@ -5,13 +5,13 @@ import { FieldError } from '@tranca/license-key/shape'
 
 const DEBIAN = '/usr/lib/postgresql'
 
-/** A user of the system; empty: the one of this process. */
+/** A user of the operating system. An empty object means the user of this process. */
 export interface SystemUser {
   readonly uid?: number
   readonly gid?: number
 }
 
-/** The store cannot do what it should; the text says why. */
+/** A failure of the store. The message says why. */
 export class StoreError extends Error {
   readonly code = 'STORE'
 }
@@ -38,8 +38,9 @@ function versionOf(programs: string): string | undefined {
 }
 
 /**
- * PostgreSQL refuses to run as root. If this process does, the server belongs to whoever has the folder, or the first one
- * above it that exists: so `sudo` leaves nothing that the service cannot open later. For root's own folders it is `postgres`.
+ * Returns the user that runs PostgreSQL, which refuses to run as root. Under root, it is the owner of the folder or of
+ * its nearest existing parent, so that `sudo` leaves no files that the service cannot open. For root's own folders it
+ * is `postgres`.
  *
  * @throws FieldError
  */
@@ -75,7 +76,9 @@ export function runProgram(file: string, args: readonly string[], user: SystemUs
   })
 }
 
-/** Starts PostgreSQL, and stops it when its input ends: so it also ends with a service that is killed. */
+/**
+ * A shell script that starts PostgreSQL and stops it when its input closes, so that it also ends with a killed service.
+ */
 const attached = `
 trap '' HUP INT TERM
 exec 3<&0

@@ -8,14 +8,14 @@ import { openPool } from './pool.ts'
 import { type PrivateServer, renameFor, startPrivateServer } from './private-server.ts'
 import type { Tables } from './tables.ts'
 
-/** What reads and writes: the store itself, or one transaction of it. */
+/** A handle for queries: the store itself, or one of its transactions. */
 export type Db = Kysely<Tables>
 export type Tx = Transaction<Tables>
 
 export interface StoreOptions {
-  /** A folder, in which a PostgreSQL server works for this store alone; or `postgres://...` of a server. */
+  /** A folder for a private PostgreSQL server, or the `postgres://...` address of an external one. */
   readonly place: string
-  /** Works beside a service that has the folder. */
+  /** True to use the store beside a service that is running in the same folder. */
   readonly isGuest?: boolean
   /** The log, for events that an administrator should know of. */
   readonly log?: Log
@@ -24,9 +24,9 @@ export interface StoreOptions {
 /** Everything that the vendor's service remembers. */
 export interface Store {
   readonly db: Db
-  /** Takes everything or nothing. */
+  /** Runs `work` in one transaction. */
   change<T>(work: (tx: Tx) => Promise<T>): Promise<T>
-  /** Writes the store into a file; undefined: a given server has backups of its own. */
+  /** Writes the store into a backup file. Undefined for an external server, which has its own backups. */
   readonly dump: ((file: string) => Promise<void>) | undefined
   close(): Promise<void>
 }

@@ -23,15 +23,15 @@ export interface Tables {
     email: string
     name: string
     language: Language
-    /** Empty: invited, or never chosen. */
+    /** The hash of the password, or empty if the person has not chosen one. */
     password: Defaulted<string>
-    /** Secrets of the second factor, base32; the draft counts after the first right code. */
+    /** The secret of the second factor, in base 32. A new one waits in `totpDraft` until its first right code. */
     totp: Defaulted<string>
     totpDraft: Defaulted<string>
     /** The last time step whose code was used: no code works twice. */
     totpStep: Defaulted<number>
     desk: DeskRole | null
-    /** Grows when the password changes: earlier sign-ins end. */
+    /** A counter that grows when the password changes, which ends the earlier sign-ins. */
     mark: Defaulted<number>
     lastSignInMs: number | null
   }
@@ -66,7 +66,7 @@ export interface Tables {
     salesman: Defaulted<string>
     products: Json<readonly OrderProduct[]>
     terms: Json<ContractTerms>
-    /** Grows with each change of the contract or its distribution. */
+    /** A counter that grows with each change of the contract or its distribution. */
     version: number
   }
   /** The last warning that was mailed about the end of a contract, such as `2027-02-15 30`. */
@@ -88,21 +88,21 @@ export interface Tables {
     reason: string
     /** Counted units by product. */
     units: Json<Readonly<Record<string, number>>>
-    /** The part of them that is for development. */
+    /** The part of `units` that is for development. */
     development: ColumnType<Readonly<Record<string, number>>, string | undefined, string>
     /** Units for a time, by product. */
     extraUnits: ColumnType<Readonly<Record<string, readonly ExtraUnits[]>>, string | undefined, string>
-    /** Of the key file; empty: the register that it came from has none. */
+    /** The signature of the key file, or empty if the key was imported from a register without it. */
     signature: Defaulted<string>
     /** The units that a renewal keeps, after the contract became smaller; null: all. */
     assured: ColumnType<Readonly<Record<string, number>> | null, string | null | undefined, string | null>
-    /** False: units of homologation, which the contract does not count. */
+    /** False if the key's units are for homologation, which the contract does not count. */
     counted: Defaulted<boolean>
-    /** Of the vendor's key that signed it; empty: not known. */
+    /** The id of the vendor's key that signed this license key, or empty if it is not known. */
     keyId: Defaulted<string>
-    /** Its file had the successions of that key. */
+    /** True if the key file contained the successions of its signer. */
     hasSuccessions: Defaulted<boolean>
-    /** The hardlocks that it accepts: see `devicesOf`; null: not known. */
+    /** A hash of the hardlocks that the key accepts (see `devicesOf`), or null if they are not known. */
     devices: ColumnType<string | null, string | null | undefined, string | null>
   }
   /** Clusters with an id that only the signing process knows: the store was restored from an older backup. */
@@ -121,7 +121,7 @@ export interface Tables {
     version: string
     fromMs: number
     texts: Json<readonly EulaText[]>
-    /** Clusters must send their usage; without it there is a letter, and nothing else. */
+    /** True if these terms require clusters to send their usage. Missing usage causes an e-mail, and nothing else. */
     needsUsage: Defaulted<boolean>
   }
   readonly acceptances: {
@@ -149,12 +149,12 @@ export interface Tables {
     /** Refusals by cause. */
     causes: Json<Readonly<Record<string, number>>>
     features: ColumnType<Readonly<Record<string, FeatureUsage>>, string | undefined, string>
-    /** Of the day in UTC; null: the cluster has sent only the day. */
+    /** The use in each hour of the day (UTC), or null if the cluster has reported only the whole day. */
     hours: ColumnType<NonNullable<UsageDay['hours']> | null, string | null, string | null>
   }
   readonly mails: {
     id: Generated<number>
-    /** The same in each attempt to send it. */
+    /** The e-mail's Message-ID, which stays the same in each attempt to send it. */
     messageId: Generated<string>
     recipient: string
     template: string
@@ -201,7 +201,7 @@ export interface Tables {
     action: string
     customer: string
     target: string
-    /** Canonical JSON. */
+    /** The details of the action, as canonical JSON. */
     detail: string
     /** SHA-256 over this line and the hash of the one before. */
     hash: string
@@ -224,13 +224,13 @@ export interface InstallationTable {
   codeHash: Defaulted<string>
   codeUntilMs: Defaulted<number>
   binding: ColumnType<Binding | null, string | null, string | null>
-  /** The last one issued. */
+  /** The serial of the last key that was issued. */
   serial: Defaulted<number>
-  /** The last one that its cluster said it has. */
+  /** The serial of the last key that the cluster has reported as installed. */
   installed: Defaulted<number>
-  /** The one that its cluster has, by its word or as far as the service can tell; 0: the last license. */
+  /** The serial of the key that the cluster uses, as reported or assumed. 0 stands for the last license. */
   inUse: Defaulted<number>
-  /** The last day of that one. */
+  /** The last valid day of the key that the cluster uses. */
   validUntil: string | null
   lastRefreshMs: number | null
   refusal: ColumnType<LastRefusal | null, string | null, string | null>
@@ -238,7 +238,7 @@ export interface InstallationTable {
   releasedMs: number | null
   /** After the id was given up: why its units are free. Empty: its cluster has them until its authorization ends. */
   freed: Defaulted<Freed>
-  /** When its cluster asked for another authorization, though the id was given up. */
+  /** When its cluster last requested an authorization after the id was given up. */
   heardMs: ColumnType<number | null, number | null | undefined, number | null>
   /** The last warning that was mailed about its end, such as `2026-12-24 7`. */
   warned: Defaulted<string>
@@ -272,13 +272,14 @@ interface LastRefusal {
 }
 
 /**
+ * Why the units of a given-up id are free:
  * - `returned`: its cluster gave the id back, or had no units;
  * - `lost`: an administrator of the customer said that the cluster is gone;
- * - `confirmed`: the desk has confirmed that.
+ * - `confirmed`: the desk has confirmed the loss.
  */
 export type Freed = '' | 'returned' | 'lost' | 'confirmed'
 
-/** The cluster that has an id. */
+/** The facts about the cluster that an installation's id is bound to. */
 export interface Binding {
   readonly clusterUuid: string
   readonly publicKey: string
@@ -286,15 +287,15 @@ export interface Binding {
   readonly members: readonly ActivationMember[]
   readonly version: string
   readonly boundMs: number
-  /** Its refreshes until now. */
+  /** The chain of the cluster's refreshes, by which a copy of the cluster is detected. */
   readonly chain: Chain
-  /** People carried its last request: nobody expects the next one tomorrow. */
+  /** True if people carried the cluster's last request, so that no daily refresh is expected. */
   readonly isCarried?: boolean
-  /** Which of the vendor's keys it accepts. */
+  /** The vendor's keys that the cluster accepts. */
   readonly trust?: Trust
-  /** Since then it asks for authorizations and installs none. */
+  /** The time since which the cluster has requested authorizations without installing any. */
   readonly missedSinceMs?: number | undefined
-  /** What its sites have from it. */
+  /** The units that the cluster has lent to its sites. */
   readonly lent?: readonly LentUnits[]
   /** Copies that an administrator has refused, by the hash of their last nonce. */
   readonly refused: readonly string[]
@@ -303,7 +304,7 @@ export interface Binding {
 export interface ContractTerms {
   /** Days for which an authorization is valid after a refresh. */
   readonly validDays: number
-  /** The same for a request that came as a file. */
+  /** The days for which an authorization is valid if its request came as a file. */
   readonly offlineDays: number
   readonly toleranceDays?: number
   readonly features?: readonly string[]
@@ -311,7 +312,7 @@ export interface ContractTerms {
     readonly namespace: string
     readonly installation: 'production' | 'homologation' | 'development'
   }[]
-  /** The installation is a site, to which another cluster of the customer lends units. */
+  /** Set if the installation is a site, to which another cluster of the customer lends units. */
   readonly delegation?: Delegation
 }
 

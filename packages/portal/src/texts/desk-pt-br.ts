@@ -10,7 +10,7 @@ type Will = readonly (readonly [tone: 'ok' | 'info' | 'warn' | 'bad', text: stri
 
 const weekday = new Intl.DateTimeFormat('pt-BR', { weekday: 'long' })
 
-/** As páginas da mesa do fornecedor. */
+/** The texts of the desk's pages, in Brazilian Portuguese. */
 export const deskPtBr = {
   ...recordsPtBr,
   onlySupervisor: 'Só a supervisão faz isto.',

@@ -1,4 +1,4 @@
-/** Units that a contract has only for a time. */
+/** The texts about extra units, which a contract has only for a limited period. */
 export const extraUnitsPtBr = {
   extraUnits: {
     title: 'Unidades extras',

@@ -5,11 +5,11 @@ import { deskPtBr } from './desk-pt-br.ts'
 const nb = '\u00a0'
 const plural = (count: number, one: string, many: string) => (count === 1 ? one : many)
 
-/** What a refusal tells: see `refusal-text.ts`. */
+/** The values that the text of a refusal can name: see `refusal-text.ts`. */
 export interface Facts {
   readonly value: string
   readonly expected: string
-  /** A day. */
+  /** The first day on which the request can succeed again. */
   readonly next: string
   readonly duration: string
 }
@@ -55,7 +55,7 @@ const refusals: Readonly<Record<string, (facts: Facts) => string>> = {
   signingUnavailable: () => 'O serviço não consegue assinar chaves agora. Tente em alguns minutos.',
 }
 
-/** As páginas em português. */
+/** The texts of the pages, in Brazilian Portuguese. */
 export const ptBr = {
   ...activationPtBr,
   ...deskPtBr,
@@ -174,7 +174,7 @@ export const ptBr = {
     publishEula: 'publicou termos',
     setDeskPerson: 'mudou pessoa da mesa',
   } as Names,
-  /** Nomes dos detalhes no histórico. */
+  /** The names of the details that the history shows. */
   details: {
     day: 'dia',
     number: 'número',
@@ -200,7 +200,7 @@ export const ptBr = {
     keep: 'fica',
     cause: 'causa',
   } as Names,
-  /** Por que o serviço recusou o pedido de um cluster. */
+  /** The reasons why the service has refused a cluster's request. */
   clusterRefusals: {
     unknownId: 'id desconhecido',
     codeInvalid: 'código de ativação errado ou vencido',

@@ -1,6 +1,6 @@
 import type { recordsPtBr } from './records-pt-br.ts'
 
-/** The page of a contract, people's access, and the lines of the audit. */
+/** The texts about a contract's page, people's access and the audit's lines, in English. */
 export const recordsEn: typeof recordsPtBr = {
   contractPage: {
     title: (id) => `Contract ${id}`,

@@ -1,6 +1,6 @@
 type Names = Readonly<Record<string, string>>
 
-/** A página de um contrato, o acesso das pessoas e as linhas da auditoria. */
+/** The texts about a contract's page, people's access and the audit's lines, in Brazilian Portuguese. */
 export const recordsPtBr = {
   contractPage: {
     title: (id: string) => `Contrato ${id}`,

@@ -9,7 +9,7 @@ export interface DayUse {
   readonly denied: number
 }
 
-/** The same in one hour, at the place of the contract. Without `hour`: only the whole day is known. */
+/** The use of one product in one hour of the contract's time zone. Without `hour`, only the whole day is known. */
 export interface HourUse extends DayUse {
   readonly hour?: number
 }
@@ -17,7 +17,10 @@ export interface HourUse extends DayUse {
 const DAY_MS = 86_400_000
 const HORIZON_DAYS = 366
 
-/** The refused users of a day who lacked a unit. A cluster that sends no causes may mean any of them. */
+/**
+ * Counts the users of a day who were refused for lack of a unit. If the cluster sent no causes, all refused users
+ * count.
+ */
 export function lackingOf({ denied, causes = {} }: Pick<UsageDay, 'denied' | 'causes'>): number {
   const all = Object.entries(causes)
   const lacking = all.reduce((sum, [cause, count]) => (isShortage(cause) ? sum + count : sum), 0)
@@ -25,8 +28,8 @@ export function lackingOf({ denied, causes = {} }: Pick<UsageDay, 'denied' | 'ca
 }
 
 /**
- * What a product would need, from its use. Users who lacked a unit are demand, too. So an hour needed at most its peak and
- * their units, and never less than its peak. Hours without any use say nothing.
+ * Estimates the units that a product needs. Refused users are demand too, so an hour needed at least its peak, and at
+ * most its peak plus their units. Hours without any use are ignored.
  */
 export function demandOf(
   product: Pick<Demand, 'product' | 'name' | 'contracted' | 'causes'>,
@@ -57,7 +60,7 @@ function needsOf(hours: readonly HourUse[]): Demand['needs'] {
   return [...counts].sort(([a], [b]) => a - b).map(([units, count]) => ({ units, hours: count }))
 }
 
-/** The units that are enough in this part of the hours. */
+/** Returns the number of units that is enough in the given fraction of the hours. */
 function enoughFor(part: number, needs: Demand['needs']): number {
   let left = part * needs.reduce((sum, { hours }) => sum + hours, 0)
   for (const { units, hours } of needs) {
@@ -90,7 +93,7 @@ function shortageOf(hours: readonly HourUse[]): Shortage | undefined {
   return repeated.sort((a, b) => b.sum - a.sum)[0]?.shortage
 }
 
-/** The day on which the line through the weekly peaks passes the contract. */
+/** Returns the day on which the trend line of the weekly peaks passes the contracted units. */
 function fullDay(days: readonly DayUse[], contracted: number): string | undefined {
   if (days.length < 14) return undefined
   const firstMs = Date.parse(days[0]!.day)

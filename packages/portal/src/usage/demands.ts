@@ -16,7 +16,7 @@ export interface StoredUse
   readonly utcOffsetMinutes: number
 }
 
-/** A row, and a second one for the sessions of homologation that its cluster has reported apart. */
+/** Splits a row in two if its cluster has reported homologation sessions separately. */
 export function withHomologationApart<Row extends StoredUse>(row: Row): readonly Row[] {
   const { [HOMOLOGATION_USE]: apart, ...features } = row.features
   if (apart === undefined) return [row]

@@ -47,7 +47,7 @@ export async function customerDemands(
     .where('customer', '=', customer)
     .orderBy('validUntil', 'desc')
     .execute()
-  // After the end of all contracts, the last one is the base of the next.
+  // Today's date selects the running contracts. If all have ended, the last one is used, as the base of the next.
   const today = dayOf(service.now(), 0)
   const counted = contracts.filter(
     ({ validUntil }) => validUntil >= today || validUntil === contracts[0]!.validUntil,

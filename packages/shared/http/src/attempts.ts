@@ -3,7 +3,7 @@ import { HttpError } from './problem.ts'
 
 interface Counter {
   count: number
-  /** The first attempt, or the one that reached the limit. */
+  /** The time of the first attempt, or of the one that reached the limit. */
   sinceMs: number
 }
 

@@ -10,7 +10,10 @@ import { badField, HttpError, problemOf } from './problem.ts'
 /** The sentence for people about an error. */
 export type Explain = (error: unknown, language: Language) => string
 
-/** Path and query. Somebody who takes the gateway for a proxy sends the whole address (RFC 9112, 3.2.2). */
+/**
+ * Matches the path and query of a request. A caller that takes the server for a proxy sends a whole URL (RFC 9112,
+ * 3.2.2).
+ */
 const target = /^(?:https?:\/\/[^/?#]*)?([^?#]*)(?:\?([^#]*))?/i
 const loopback = /^(127\.|::1$|::ffff:127\.)/
 const plainText = /^[\w@./ -]*$/
@@ -21,7 +24,7 @@ export class Exchange {
   readonly request: IncomingMessage
   readonly response: ServerResponse
   readonly method: string
-  /** As it came: dots are not resolved, because a name may consist of them. */
+  /** The path as it was sent. Dots are not resolved, because a name may consist of dots. */
   readonly path: string
   readonly #explain: Explain
   readonly #queryText: string
@@ -44,7 +47,7 @@ export class Exchange {
     return this.#query
   }
 
-  /** The caller went away before it had its answer. */
+  /** True if the caller has disconnected before it had its answer. */
   get isGone(): boolean {
     const { request, response } = this
     return (response.closed || request.socket.destroyed) && !response.writableFinished
@@ -62,13 +65,16 @@ export class Exchange {
     return gone.signal
   }
 
-  /** Calls back when the exchange has ended, also if that was before. */
+  /** Calls `end` when the exchange has ended, or at once if it already has. */
   onEnd(end: () => void): void {
     if (this.response.closed) end()
     else this.response.on('close', end)
   }
 
-  /** Fires when the exchange has ended, or after this time. In `AbortSignal.any`, a time-out can be collected as garbage. */
+  /**
+   * Returns a signal that fires when the exchange has ended, or after `ms`. It avoids `AbortSignal.any`, whose timeout
+   * can be garbage collected.
+   */
   endOrAfter(ms: number): AbortSignal {
     const over = new AbortController()
     const end = () => {
@@ -85,8 +91,8 @@ export class Exchange {
   }
 
   /**
-   * Where the caller is, for limits and for people. A proxy on this machine appends that address to `X-Forwarded-For`.
-   * Other machines could write anything there.
+   * The caller's address, for limits and messages. `X-Forwarded-For` counts only from a proxy on this machine, because
+   * other machines could write anything there.
    */
   get remote(): string {
     const peer = this.request.socket.remoteAddress ?? ''
@@ -103,12 +109,15 @@ export class Exchange {
     return parseCookie(this.header('cookie') ?? '')[name]
   }
 
-  /** A header with a name of people: in UTF-8, or percent-encoded, because many libraries send only ASCII. */
+  /**
+   * Reads a header that may hold a person's name. It may be UTF-8, or percent-encoded because many libraries send only
+   * ASCII.
+   */
   textHeader(name: string): string | undefined {
     const value = this.header(name)
     if (value === undefined) return undefined
     if (plainText.test(value)) return value
-    // Node joins them with a comma, which may also stand in a name.
+    // A repeated header is refused, because Node joins its values with a comma, which a name may contain too.
     if (value.includes(', ') && this.request.headersDistinct[name]!.length > 1) {
       throw badField(name, value, expect('headerOnce'))
     }
@@ -198,7 +207,7 @@ export class Exchange {
   /** The body as text. @throws HttpError */
   async text(sizeMax: number): Promise<string> {
     const bytes = await this.#read(sizeMax)
-    // Each wrong byte would become the same sign, and two names would become one.
+    // Invalid UTF-8 is refused. Each bad byte would become the same character, so two names could become one.
     if (!isUtf8(bytes)) throw badField('(body)', 'bytes of another encoding', expect('utf8'))
     const text = bytes.toString('utf8')
     return text.startsWith(BYTE_ORDER_MARK) ? text.slice(1) : text
@@ -209,7 +218,7 @@ export class Exchange {
     const chunks: Buffer[] = []
     let size = 0
     return new Promise((resolve, reject) => {
-      // The caller went away before anybody listened: no event would ever come.
+      // If the caller has already disconnected, no event would ever end the wait.
       if (request.destroyed) {
         reject(new HttpError(400, 'invalid', 'the caller has gone'))
         return
@@ -221,7 +230,7 @@ export class Exchange {
           return
         }
         chunks.length = 0
-        // The rest is not read, so nothing else can come on this connection.
+        // The rest of the body is not read, so the connection cannot be used for another request.
         request.pause()
         this.response.shouldKeepAlive = false
         const detail = {
@@ -237,10 +246,10 @@ export class Exchange {
   }
 }
 
-/** Some programs for Windows begin every text with it. */
+/** The mark with which some Windows programs begin every text. */
 const BYTE_ORDER_MARK = '\uFEFF'
 
-/** What reads a value afterwards calls itself for each level. */
+/** Returns true if a value is nested deeper than `levels`. Later readers are recursive, and could overflow the stack. */
 function isDeeper(value: unknown, levels: number): boolean {
   if (typeof value !== 'object' || value === null) return false
   return levels === 0 || Object.values(value).some((inner) => isDeeper(inner, levels - 1))

@@ -1,19 +1,19 @@
 /** The limits of every HTTP server. Times are milliseconds. */
 export const limits = {
-  /** Body of one request, bytes: a frame of the cluster holds as much. */
+  /** The size of a request's body in bytes, the same as that of a frame of the cluster's protocol. */
   bodySizeMax: 1_048_576,
-  /** Objects and arrays inside of each other, in one body. */
+  /** The depth to which objects and arrays may be nested in a body. */
   jsonLevelsMax: 64,
   /** Open connections; more are refused. */
   connectionsMax: 10_000,
-  /** From the first byte of a request to the end of its headers, and to its own end. */
+  /** The time from the first byte of a request to the end of its headers. */
   headersMs: 10_000,
   requestMs: 30_000,
   /** An idle connection stays open this long. */
   idleMs: 65_000,
-  /** A server that stops answers what it was asked before, for so long. Streams end at once. */
+  /** How long a stopping server still answers the requests that it has received. Streams end at once. */
   drainMs: 2_000,
-  /** Wrong passwords of one name at one address, and at all addresses together; the pause that follows. */
+  /** The wrong passwords for one name from one address, after which that address must pause. */
   attemptsAtAddressMax: 5,
   attemptsOfNameMax: 50,
   attemptPauseMs: 15 * 60_000,

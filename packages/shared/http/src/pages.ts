@@ -7,7 +7,7 @@ import { HttpError } from './problem.ts'
 
 /** Static pages: every file of a directory, below a path. */
 export interface Site {
-  /** `/monitor/`: begins and ends with a slash. */
+  /** The path of the site, such as `/monitor/`. It begins and ends with a slash. */
   readonly path: string
   readonly directory: string
 }
@@ -39,12 +39,12 @@ export async function sendPage(exchange: Exchange, { path, directory }: Site): P
   const name = extname(asked) === '' ? 'index.html' : normalize(asked)
   const file = join(directory, name)
   const type = types[extname(name)]
-  // No file outside of the directory, and none that is no page.
+  // Only files inside the directory are served, and only those of a known type.
   const isInside = file.startsWith(directory.endsWith(sep) ? directory : directory + sep)
   const found = isInside && type !== undefined ? await stat(file).catch(() => undefined) : undefined
   if (!found?.isFile()) throw new HttpError(404, 'notFound', `there is no page '${exchange.path}'`)
   const tag = `"${found.size.toString(36)}-${Math.floor(found.mtimeMs).toString(36)}"`
-  // After an upgrade an open tab gets the new files with the next load.
+  // `no-cache` makes an open tab get the new files with its next load after an upgrade.
   const headers = { 'content-type': type!, 'cache-control': 'no-cache', etag: tag }
   if (hasVersion(request, tag)) {
     response.writeHead(304, headers).end()
@@ -61,7 +61,7 @@ export async function sendPage(exchange: Exchange, { path, directory }: Site): P
   stream.pipe(response)
 }
 
-/** The caller has this version already. A proxy that compresses writes `W/` before the tag. */
+/** Returns true if the caller already has this version. A compressing proxy puts `W/` before the tag. */
 export function hasVersion({ headers }: IncomingMessage, tag: string): boolean {
   const known = headers['if-none-match']?.split(',').map((one) => one.trim().replace(/^W\//, '')) ?? []
   return known.includes(tag) || known.includes('*')

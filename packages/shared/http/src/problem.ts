@@ -22,7 +22,7 @@ export class HttpError extends TrancaError {
 
 /** The error for a field of a request: its name, its value, and what was expected. */
 export function badField(field: string, value: unknown, expected: Sentence | string): HttpError {
-  // JSON has no word for a number that is too large.
+  // Numbers are not written as JSON, which would turn an infinite one into `null`.
   const text = typeof value === 'number' ? String(value) : (JSON.stringify(value) ?? String(value))
   const shown = value === undefined ? 'nothing' : shorten(text)
   const detail = { field, value: shown, ...expecting(expected) }
@@ -81,7 +81,9 @@ const statuses: Readonly<Record<string, number>> = {
   closed: 503,
 }
 
-/** What callers read where the cluster has a word of its own. Without a leader, all they can do is ask again soon. */
+/**
+ * The problem types that replace some of the cluster's causes. Without a leader, HTTP callers can only ask again soon.
+ */
 const words: Readonly<Record<string, string>> = {
   notLeader: 'noLeader',
   draining: 'noLeader',
@@ -89,7 +91,7 @@ const words: Readonly<Record<string, string>> = {
   unreachable: 'noLeader',
   deadline: 'noLeader',
   closed: 'noLeader',
-  // Callers know no ids.
+  // HTTP callers send idempotency keys, and never see request ids.
   idReused: 'keyReused',
 }
 const RETRY_S = 1

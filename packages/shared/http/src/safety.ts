@@ -13,7 +13,7 @@ import { badField, HttpError } from './problem.ts'
 export class Safety {
   readonly #names: ReadonlySet<string>
   readonly #origin: string | undefined
-  /** The last good one: nearly all requests have the same. */
+  /** The last accepted `Host`. It is cached, because nearly all requests have the same one. */
   #host = ''
 
   /**
@@ -40,7 +40,7 @@ export class Safety {
     }
     const foreign =
       origin !== undefined && origin !== this.#origin && origin.replace(/^https?:\/\//, '') !== host
-    // A link on another page may lead here; a script there may not ask.
+    // Another site may link to this one, but its scripts may not send requests here.
     const isNavigation = headers['sec-fetch-mode'] === 'navigate'
     if (foreign || (headers['sec-fetch-site'] === 'cross-site' && !isNavigation)) {
       const detail = { field: 'Origin', value: origin ?? 'another site', expected: host }
@@ -58,7 +58,7 @@ export class Safety {
   }
 }
 
-/** For every answer, pages and data alike. */
+/** Sets the security headers that every answer needs, pages and data alike. */
 export function secure(response: ServerResponse, isTls: boolean): void {
   response.setHeader(
     'content-security-policy',

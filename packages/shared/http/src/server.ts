@@ -17,9 +17,9 @@ import { withTls12 } from '@tranca/protocol/tls'
 import { trackConnections } from '@tranca/tool/internal/connections'
 import { limits } from './limits.ts'
 
-/** What the gateway shows to its callers, and how it reads theirs. The node's own files and rules. */
+/** The TLS files of a server, and its rules for the certificates of callers. */
 export interface ServerCredentials {
-  /** Grows when the files were read again. */
+  /** A counter that grows each time the files are read again. */
   readonly version: number
   readonly options: SecureContextOptions
   /** Looks whether the files have changed. */
@@ -31,7 +31,7 @@ export interface ServerCredentials {
   readonly identify?: (certificate: X509Certificate) => Behalf | undefined
   /** Another certificate for callers that ask for this host name; undefined: the usual one. */
   readonly contextFor?: (name: string) => SecureContext | undefined
-  /** Hears of a caller that was turned away because TLS did not accept its certificate. */
+  /** Called for a caller that was refused because TLS did not accept its certificate. */
   readonly refused?: (certificate: X509Certificate, remote: string) => void
 }
 
@@ -45,11 +45,11 @@ const settings = {
   requestTimeout: limits.requestMs,
   keepAliveTimeout: limits.idleMs,
   noDelay: true,
-  // `Safety` refuses the request, and says why.
+  // Node need not refuse a request without `Host`, because `Safety` does so and says why.
   requireHostHeader: false,
 }
 
-/** With TLS if there are credentials, and with the bounds of every server of this package. It does not listen yet. */
+/** Creates a server with this package's limits, and with TLS if there are credentials. It does not listen yet. */
 export function createHttpServer(
   credentials: ServerCredentials | undefined,
   listener: RequestListener,
@@ -70,12 +70,12 @@ export function createHttpServer(
 }
 
 /**
- * An answer that waits behind another one on its connection. Node does not tell it of the end of the connection: its caller would
- * keep what it has, such as a unit of a license.
+ * Closes a queued answer when its connection ends. Node does not do so for an answer that waits behind another, so its
+ * caller would keep what it holds, such as a license unit.
  */
 function closeWith(socket: Duplex, answer: ServerResponse): void {
   const close = () => void answer.emit('close')
-  // As many as the caller has sent at once.
+  // The listeners are unlimited, because there is one for each request that the caller has pipelined.
   socket.setMaxListeners(0).once('close', close)
   answer.once('close', () => socket.off('close', close))
 }
@@ -90,7 +90,7 @@ const statuses: Readonly<Record<string, number>> = {
 /** The parser met a character that must be encoded, or a space, after which it expects the version. */
 const isAddress = /^HPE_INVALID_(?:URL|CONSTANT)$/
 
-/** What came is no request, or not a whole one. There is no exchange for it, so the problem document is written here. */
+/** Answers bytes that are no valid request. They have no exchange, so the problem document is written here. */
 function refuse(error: NodeJS.ErrnoException, socket: Duplex, last: ServerResponse | undefined): void {
   const isAnswering = last?.headersSent === true && !last.writableFinished
   if (!socket.writable || isAnswering) {
@@ -145,7 +145,10 @@ export async function listen(
   }
 }
 
-/** The cluster may have done what they ask for: whoever gets no answer does not know. */
+/**
+ * Waits briefly for unanswered requests. The cluster may have done what they ask, which only the answer tells the
+ * caller.
+ */
 async function closeOf(unanswered: readonly ServerResponse[]): Promise<void> {
   if (unanswered.length === 0) return
   const all = unanswered.map((response) => new Promise<void>((done) => response.once('close', done)))
@@ -167,7 +170,7 @@ function secured(credentials: ServerCredentials, options: ServerOptions, listene
       ...options,
       handshakeTimeout: limits.headersMs,
       requestCert: credentials.identify !== undefined,
-      // A browser may offer any certificate, or none: it counts only if it is good.
+      // TLS accepts any client certificate, or none. A certificate counts later only if it is valid.
       rejectUnauthorized: false,
       ...(contextFor && { SNICallback: (name, done) => done(null, contextFor(name)) }),
     },

@@ -2,14 +2,14 @@ import { useEffect, useState } from 'preact/hooks'
 import type { Server } from './ask.ts'
 
 export interface ServerAnswer<T> {
-  /** Undefined until the first answer. */
+  /** The last answer, or undefined until the first. */
   readonly value: T | undefined
   readonly trouble: string
   /** Asks again, after something has changed. */
   readonly reload: () => void
 }
 
-/** After this time an answer is lost: the address may have moved to another machine. */
+/** The time after which a request counts as lost. The server's address may have moved to another machine. */
 const patienceMs = 20_000
 
 /** What the server answers at a path. It is asked again every ten seconds; a failure keeps the last answer. */
@@ -19,7 +19,7 @@ export function useAnswer<T>(server: Server, path: string): ServerAnswer<T> {
   useEffect(() => {
     let last: { readonly stop: AbortController; readonly sinceMs: number } | undefined
     const ask = async () => {
-      // Two at a time could answer in the other order.
+      // Only one request runs at a time, because two could be answered in the wrong order.
       if (last !== undefined && performance.now() - last.sinceMs < patienceMs) return
       last?.stop.abort()
       const own = { stop: new AbortController(), sinceMs: performance.now() }

@@ -22,10 +22,10 @@ export interface Asking {
   readonly signal?: AbortSignal
 }
 
-/** After this time no answer comes any more. A browser alone would wait for up to ten minutes. */
+/** The time limit for a request. Without it, a browser would wait for up to ten minutes. */
 const answerMs = 120_000
 
-/** What a browser says about it is in English, and names no remedy. */
+/** The messages for a request without an answer. A browser's own ones are in English, and name no remedy. */
 const words = {
   'pt-BR': {
     silent: 'O servidor não responde. Tente de novo em um instante.',
@@ -41,18 +41,18 @@ const words = {
 
 /** Requests of a page to its own server. */
 export class Server {
-  /** Proves that a change comes from this page: see `GET /v1/me`. */
+  /** The token that proves that a change comes from this page: see `GET /v1/me`. */
   page = ''
   language: Language = 'pt-BR'
   /** More headers for every request. */
   headers: Readonly<Record<string, string>> = {}
-  /** How many changes this page has made: lists then show where each row belongs now. */
+  /** The count of changes that this page has made. When it grows, lists sort their rows again. */
   changes = 0
   /** Called when the sign-in has ended. */
   onStranger: () => void = () => undefined
   /**
-   * Called when this page has an old proof: somebody has signed in again in another tab. Gets the new one, and says whether
-   * the same person is there.
+   * Called when the page's token is outdated, because somebody signed in again in another tab. It fetches the new
+   * token, and returns whether the same person is signed in.
    */
   onOtherPage: () => Promise<boolean> = () => Promise.resolve(false)
 
@@ -121,7 +121,7 @@ async function read(path: string, request: RequestInit) {
   const response = await fetch(path, request)
   const { ok, status } = response
   if (status === 204) return { ok, status, answer: undefined }
-  // A proxy before the server refuses with a page; half an answer is none.
+  // A refusal may lack JSON, because a proxy answers with a page. A successful answer must be complete JSON.
   const answer: unknown = ok ? await response.json() : await response.json().catch(() => ({}))
   return { ok, status, answer }
 }

@@ -5,7 +5,7 @@ export type Theme = 'light' | 'dark' | 'system'
 const languageKey = 'tranca.language'
 const themeKey = 'tranca.theme'
 
-/** What the user chose on this machine; else the first language of the browser that there is. */
+/** Returns the language that the user chose in this browser, or else the browser's first supported language. */
 export function chosenLanguage(): Language {
   const chosen = read(languageKey)
   if (chosen === 'pt-BR' || chosen === 'en') return chosen
@@ -38,7 +38,7 @@ export function showTheme(theme: Theme): void {
   else dataset.theme = theme
 }
 
-// A browser may forbid the storage: then a choice lasts as long as the page.
+// Reads a stored choice. If the browser forbids storage, a choice lasts only as long as the page.
 function read(key: string): string | null {
   try {
     return localStorage.getItem(key)

@@ -6,10 +6,10 @@ interface CopyFieldProps {
   readonly words: { readonly copy: string; readonly copied: string }
 }
 
-/** Longer words, such as keys, may break anywhere. */
+/** The length above which a word, such as a key, may be broken anywhere. */
 const WORD_LENGTH_MAX = 24
 
-/** A line to be taken elsewhere, such as a command. */
+/** A line of text with a button that copies it, such as a command. */
 export function CopyField({ label, text, words }: CopyFieldProps) {
   const line = useRef<HTMLElement>(null)
   const [copied, setCopied] = useState('')

@@ -7,7 +7,7 @@ export interface Line {
   readonly values: readonly (number | null)[]
 }
 
-/** Never more than three lines in one picture: full, dashed, dotted. */
+/** The styles of a chart's lines: solid, dashed and dotted. A chart never has more than three. */
 const strokes = [
   { color: '--curve-1', dash: [] },
   { color: '--curve-2', dash: [7, 3] },
@@ -21,14 +21,14 @@ const dayS = 86_400
 /** Steps between the labels of a daily curve: shorter ones would repeat a day. */
 const daySteps = [1, 2, 7, 14, 28, 56, 112, 364].map((days) => days * dayS)
 
-/** Minutes do not tell the moments of a short time apart. */
+/** Formats the time of a point. A short curve shows seconds, because minutes would not tell its points apart. */
 function momentOf(atMs: number, times: readonly number[], format: Format, isDaily: boolean): string {
   if (isDaily) return format.dayOfYear(atMs)
   const last = times.at(-1) ?? atMs
   return last - (times[0] ?? atMs) <= shortMs ? format.time(atMs, true) : format.moment(atMs, last)
 }
 
-/** In seconds. The library's own range of a single value is years long. */
+/** Returns the time range of a curve in seconds. uPlot's own range for a single value would be years long. */
 function rangeOf(times: readonly number[], isDaily: boolean): [number, number] {
   const [first, last] = [(times[0] ?? 0) / 1_000, (times.at(-1) ?? 0) / 1_000]
   return [Math.min(first, last - (isDaily ? 6 * dayS : shortestS)), last]
@@ -73,20 +73,20 @@ export function Curve({
   isDaily = false,
   marks = none,
 }: {
-  /** Epoch milliseconds, rising. */
+  /** The time of each value, in epoch milliseconds and rising. */
   times: readonly number[]
   lines: readonly Line[]
   format: Format
   label: string
   height?: number
-  /** One value for each day: the time of day says nothing. */
+  /** True if there is one value for each day, so that no time of day is shown. */
   isDaily?: boolean
-  /** Moments with a line from top to bottom, epoch milliseconds. */
+  /** The moments that get a vertical line, in epoch milliseconds. */
   marks?: readonly number[]
 }) {
   const box = useRef<HTMLDivElement>(null)
   const shown = useRef<uPlot>(undefined)
-  // The picture asks for these while it draws.
+  // The latest times and marks, which uPlot's callbacks read while it draws.
   const latest = useRef({ times, marks })
   latest.current = { times, marks }
   const data = [times.map((at) => at / 1_000), ...lines.map(({ values }) => [...values])] as uPlot.AlignedData
@@ -112,7 +112,8 @@ export function Curve({
         padding: [8, 28, 0, 0],
         hooks: { drawAxes: [(drawn) => drawMarks(drawn, latest.current.marks, token('--ink-3'))] },
         scales: {
-          // The first values of a curve stand at its end, not all over it.
+          // The range is set here, so that the first few values of a curve are drawn at its end, not stretched across
+          // it.
           x: { time: true, range: () => rangeOf(latest.current.times, isDaily) },
           y: { range: (_plot, _min, max) => [0, Math.max(4, Math.ceil(max * 1.05))] },
         },
@@ -158,7 +159,7 @@ export function Curve({
       shown.current = undefined
     }
   }, [isEmpty, names, format, height, isDaily])
-  // New values move the lines; the picture stays.
+  // New values only update the lines, without rebuilding the chart.
   useEffect(() => shown.current?.setData(data), [times, lines])
   return (
     <figure>

@@ -9,23 +9,26 @@ export interface Consequence {
 }
 
 export interface DialogProps {
-  /** Asks with the name of the thing. */
+  /** The dialog's question. It should name the thing that the action affects. */
   readonly title: string
   readonly sub?: ComponentChildren
-  /** What will happen, the worst first. */
+  /** The consequences of the action, the worst first. */
   readonly will?: readonly Consequence[] | undefined
   readonly children?: ComponentChildren
-  /** For consequences that follow what is typed: above the fields, they would move them. */
+  /**
+   * True puts the fields above the consequences. Consequences that change with the input would otherwise move the
+   * fields.
+   */
   readonly fieldsFirst?: boolean
-  /** Left of the buttons. */
+  /** Content that is shown left of the buttons. */
   readonly aside?: ComponentChildren
-  /** The way back says what stays. */
+  /** The label of the button that cancels. It should say what stays as it is. */
   readonly back: string
-  /** Repeats the action. Absent: there is nothing to do here. */
+  /** The label of the button that acts, which repeats the action. If absent, the dialog only informs. */
   readonly action?: string | undefined
   readonly danger?: boolean
   readonly disabled?: boolean
-  /** A thrown error is shown, and the dialog stays open. */
+  /** Runs the action. If it throws, the error is shown and the dialog stays open. */
   readonly onAction?: () => Promise<void> | void
   readonly onClose: () => void
 }
@@ -37,7 +40,10 @@ const icons: Readonly<Record<Consequence['tone'], IconName>> = {
   bad: 'bad',
 }
 
-/** A question before an action. Focus begins on the first field, else on the way back; Escape is the way back. */
+/**
+ * A dialog that asks before an action. The focus starts on the first field, or else on the cancel button. Escape
+ * cancels.
+ */
 export function Dialog(props: DialogProps) {
   const { title, sub, will = [], children, aside, back, action, danger, disabled, onAction, onClose } = props
   const id = useId()
@@ -58,14 +64,17 @@ export function Dialog(props: DialogProps) {
       if (before instanceof HTMLElement && before.isConnected) before.focus()
     }
   }, [])
-  // What is wrong may be above or below what people see of a long dialog.
+  // An error is scrolled into view, because it may be outside the visible part of a long dialog.
   useEffect(() => {
     if (tries === 0) return
     const field = dialog.current?.querySelector<HTMLElement>('[aria-invalid]')
     if (field) field.focus()
     else dialog.current?.querySelector('.dialog-body > .notice:last-child')?.scrollIntoView()
   }, [tries])
-  /** What was asked for cannot be called back: people must hear how it ended, and not from another dialog. */
+  /**
+   * The dialog stays open while its action runs, because the action cannot be recalled and the person must see its
+   * result.
+   */
   const leave = () => {
     if (!isBusy) onClose()
   }
@@ -88,13 +97,13 @@ export function Dialog(props: DialogProps) {
       ref={dialog}
       aria-labelledby={id}
       onCancel={(event) => {
-        // A field for files says the same when somebody chooses none.
+        // A file field also fires `cancel`, when the person chooses no file. That must not close the dialog.
         if (event.target !== event.currentTarget) return
         event.preventDefault()
         leave()
       }}
       onClose={({ currentTarget }) => {
-        // Browsers close it with the second Escape, whatever the page says.
+        // Browsers close a modal dialog at the second Escape, whatever the page does.
         if (!currentTarget.isConnected) return
         if (isBusy) currentTarget.showModal()
         else onClose()

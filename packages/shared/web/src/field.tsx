@@ -5,7 +5,7 @@ import { Icon } from './icon.tsx'
 interface FieldProps {
   readonly label: string
   readonly hint?: string | undefined
-  /** What is wrong, then what to do. */
+  /** The error to show at the field. It should say what is wrong, and then what to do. */
   readonly error?: string | undefined
 }
 
@@ -32,7 +32,7 @@ export function SelectField({ label, hint, error, children, ...select }: FieldPr
   )
 }
 
-/** For text of several lines. */
+/** A field for text of several lines. */
 export function AreaField({ label, hint, error, ...area }: FieldProps & Own<'textarea'>) {
   return (
     <Labeled label={label} hint={hint} error={error}>

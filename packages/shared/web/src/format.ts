@@ -44,14 +44,14 @@ export class Format {
     return this.#number.format(value)
   }
 
-  /** Rounded down: 100 % is said only of what is full. */
+  /** Formats a percentage. It rounds down, so that only a full total shows 100%. */
   percent(part: number, total: number): string {
     if (total <= 0) return ''
     const percent = this.number(Math.floor((part / total) * 100))
     return this.language === 'en' ? `${percent}%` : `${percent}${nb}%`
   }
 
-  /** The two largest parts: `3 h 12 min`. */
+  /** Formats a duration by its two largest units, such as `3 h 12 min`. */
   duration(ms: number): string {
     const { days } = words[this.language]
     if (ms < secondMs) return `${this.number(Math.max(0, Math.round(ms)))}${nb}ms`
@@ -66,7 +66,10 @@ export class Format {
     return ms < secondMs ? now : ago(this.duration(ms))
   }
 
-  /** As short as it stays clear: `09:14` or `09:14:07`, `ontem, 22:05`, `25 nov., 14:20`, `31 mar. 2027, 14:20`. */
+  /**
+   * Formats a moment as briefly as is clear: `09:14` or `09:14:07`, `ontem, 22:05`, `25 nov., 14:20`, `31 mar. 2027,
+   * 14:20`.
+   */
   moment(atMs: number, nowMs: number, seconds = false): string {
     const { yesterday, tomorrow } = words[this.language]
     const days = this.#dayNumber(atMs) - this.#dayNumber(nowMs)
@@ -92,12 +95,12 @@ export class Format {
     return this.language === 'pt-BR' ? `${Number(this.time(atMs).slice(0, 2))}${nb}h` : this.time(atMs)
   }
 
-  /** `31 mar.` */
+  /** Formats a day without its year, such as `31 mar.` */
   dayOfYear(atMs: number): string {
     return this.#shortDay(atMs)
   }
 
-  /** `31 mar. 2027` */
+  /** Formats a day with its year, such as `31 mar. 2027`. */
   day(atMs: number): string {
     return `${this.#shortDay(atMs)} ${this.#part(atMs, { year: 'numeric' })}`.replaceAll(' ', nb)
   }
@@ -108,12 +111,12 @@ export class Format {
     return new Format(this.language, 'UTC').day(Date.parse(`${day}T12:00:00Z`))
   }
 
-  /** For columns of equal dates: `31/03/2027`, `2027-03-31`. */
+  /** Formats a day with a fixed width, for table columns: `31/03/2027` or `2027-03-31`. */
   columnDay(day: string): string {
     return this.language === 'pt-BR' ? day.split('-').reverse().join('/') : day
   }
 
-  /** With everything, for titles and exports. */
+  /** Formats a moment with its full date and time, for tooltips and exports. */
   exact(atMs: number): string {
     return new Intl.DateTimeFormat(this.language, {
       dateStyle: 'medium',

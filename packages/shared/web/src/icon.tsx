@@ -27,7 +27,11 @@ const shapes = {
 
 export type IconName = keyof typeof shapes
 
-/** @param label what it says to people who cannot see it; absent: the words beside it say it already */
+/**
+ * An icon.
+ *
+ * @param label its text for screen readers; absent if the words beside it already say the same
+ */
 export function Icon({ name, label, tone = '' }: { name: IconName; label?: string; tone?: string }) {
   const heard = label === undefined ? { 'aria-hidden': true } : { role: 'img' as const, 'aria-label': label }
   return (

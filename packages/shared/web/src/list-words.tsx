@@ -46,7 +46,7 @@ const words: Readonly<Record<Language, Words>> = {
   },
 }
 
-/** The words of a list of things that are called `count`: one word, or those for one of them and for several. */
+/** Returns the texts of a list. `count` names its rows, as one word or as a singular and a plural. */
 export function listWords(
   format: Format,
   { none, noneHint, count }: { none: string; noneHint: string; count: string | readonly string[] },

@@ -3,7 +3,7 @@ import { useContext, useEffect, useState } from 'preact/hooks'
 
 /** How fresh the data of the page is, in the time of the server. */
 export interface Live {
-  /** Grows with each message of the server: lists then look for changes. */
+  /** A counter that grows with each message of the server. Lists then look for changes. */
   readonly beat: number
   /** Time of the server now, epoch milliseconds: the clock of this machine may be wrong. */
   readonly nowMs: () => number
@@ -13,7 +13,7 @@ export const LiveContext = createContext<Live>({ beat: 0, nowMs: () => Date.now(
 
 export const useLive = (): Live => useContext(LiveContext)
 
-/** Renders again every second, for ages. */
+/** Renders the component again every second, so that the ages it shows stay current. */
 export function useSeconds(): void {
   const [, turn] = useState(0)
   useEffect(() => {
@@ -26,21 +26,21 @@ export interface Stream<T> {
   readonly last: T | undefined
   /** When the last message came, on the clock of `performance.now()`. */
   readonly heardMs: number
-  /** Since when the next message is awaited: the last one, or the moment in which somebody looked at the page again. */
+  /** The time since which the next message is awaited: that of the last one, or when the tab became visible again. */
   readonly waitsMs: number
   readonly count: number
 }
 
-/** After this silence the connection is dead. A browser sends nothing on it, and so finds that out much later. */
+/** The silence after which a connection counts as dead. A browser sends nothing on it, and would notice much later. */
 const silenceMs = 6_000
 const silenceMaxMs = 60_000
 const retryMs = 2_000
 
 /**
- * Messages of one kind from a stream of server-sent events, about one each second. The browser connects again by itself after
- * an end; this does so after a silence, too: an address that has moved to another machine says nothing.
+ * Receives the server-sent events of one kind, about one each second. The browser reconnects after the stream ends.
+ * This hook also reconnects after a silence, because an address that has moved to another machine sends nothing.
  *
- * Nobody looks at a hidden tab, so it has no stream: a browser has six connections for all tabs of a server.
+ * A hidden tab has no stream, because a browser has only six connections for all tabs of a server.
  */
 export function useStream<T>(path: string, kind: string): Stream<T> {
   const [state, setState] = useState<Stream<T>>(() => {
@@ -64,7 +64,7 @@ export function useStream<T>(path: string, kind: string): Stream<T> {
       const own = new EventSource(path)
       source = own
       openAfter(patienceMs)
-      // A server that is only slow must get its turn.
+      // The wait doubles with each attempt, so that a server that is only slow can still answer.
       patienceMs = Math.min(patienceMs * 2, silenceMaxMs)
       own.addEventListener(kind, (event) => {
         const last = JSON.parse((event as MessageEvent<string>).data) as T
@@ -74,7 +74,7 @@ export function useStream<T>(path: string, kind: string): Stream<T> {
         setState(({ count }) => ({ last, heardMs: nowMs, waitsMs: nowMs, count: count + 1 }))
       })
       own.onerror = () => {
-        // After an answer that is an error, the browser gives up.
+        // The stream is reopened here, because the browser gives up after an error status.
         if (own.readyState === EventSource.CLOSED) openAfter(retryMs)
       }
     }

@@ -36,15 +36,15 @@ export function Badge({
 export interface MeterProps {
   readonly used: number
   readonly total: number
-  /** Not in use, but not free either. */
+  /** The units that are neither in use nor free. */
   readonly kept?: number
   readonly peak?: number
   readonly label: string
-  /** A full meter is good: units are shared out, not in use. */
+  /** True if a full meter is good, as for units that are distributed instead of in use. */
   readonly isFine?: boolean
 }
 
-/** In use of a total. From 90 % amber, full red. */
+/** A bar that shows how much of a total is in use. It is amber from 90%, and red when full. */
 export function Meter({ used, total, kept = 0, peak = 0, label, isFine = false }: MeterProps) {
   const share = (part: number) => (total <= 0 ? 0 : Math.min(100, (part / total) * 100))
   const [usedWidth, keptWidth, peakAt] = [share(used), share(kept), share(peak)]
@@ -145,7 +145,7 @@ export function Panel({
   )
 }
 
-/** What to say instead of nothing: what is missing, and what to do. */
+/** The placeholder for an empty list. It says what is missing, and what to do. */
 export function Empty({
   title,
   children,
@@ -153,7 +153,7 @@ export function Empty({
   isGood = false,
 }: {
   title: string
-  /** Nothing is what people hope for. */
+  /** True if being empty is good news, as for a list of refusals. */
   isGood?: boolean
   children?: ComponentChildren
   action?: ComponentChildren

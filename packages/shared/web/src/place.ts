@@ -1,8 +1,8 @@
 import { useEffect, useState } from 'preact/hooks'
 
-/** Where the user is: everything that a link must bring back is in the address. */
+/** The user's place in the pages. The address holds everything that a link must restore. */
 export interface PageLocation {
-  /** Without the base: `connections`. */
+  /** The path without the base, such as `connections`. */
   readonly path: string
   readonly query: URLSearchParams
 }
@@ -14,9 +14,13 @@ export function placeOf(base: string): PageLocation {
   return { path: pathname.slice(base.length).replace(/^\/+|\/+$/g, ''), query: new URLSearchParams(search) }
 }
 
-/** @param replace for what is no step of its own, such as a filter: Back goes to the page before */
+/**
+ * Goes to an address without loading the page.
+ *
+ * @param replace true for a change that Back should skip, such as a filter
+ */
 export function go(href: string, replace = false): void {
-  // A second click on the same link is no step either: Back would seem to do nothing.
+  // A second click on the same link adds no history entry, because Back would then seem to do nothing.
   if (replace || href === `${location.pathname}${location.search}`) history.replaceState(null, '', href)
   else history.pushState(null, '', href)
   dispatchEvent(new Event(changed))
@@ -56,7 +60,8 @@ export function followLinks(base: string): void {
     if (link.target !== '' || link.hasAttribute('download') || link.origin !== location.origin) return
     if (!link.pathname.startsWith(base) || link.getAttribute('href')?.startsWith('#')) return
     event.preventDefault()
-    // On a telephone the menu is open while the address ends with its name: `:target` does not see what `go` does.
+    // A telephone's menu is open while the address has its fragment. `:target` ignores `go`, so the fragment is cleared
+    // here.
     if (location.hash !== '') location.replace('#')
     go(`${link.pathname}${link.search}`)
     scrollTo(0, 0)

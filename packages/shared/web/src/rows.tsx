@@ -2,7 +2,7 @@ import type { ComponentChildren } from 'preact'
 
 export interface RowsColumn {
   readonly title: string
-  /** Only people who cannot see the column hear its title. */
+  /** True if the column's title is only for screen readers. */
   readonly isHidden?: boolean
   /** Classes of kit.css, as for `Table`. */
   readonly look?: string
@@ -10,7 +10,7 @@ export interface RowsColumn {
 
 export interface RowsRow {
   readonly key: string | number
-  /** One for each column. The first one names the row. */
+  /** The row's cells, one for each column. The first one names the row. */
   readonly cells: readonly ComponentChildren[]
   readonly look?: string
 }
@@ -27,7 +27,7 @@ export function Rows({
 }) {
   return (
     <section class="table-scroll tall-less" tabIndex={0} aria-label={label}>
-      {/* Its roles are written out, because CSS takes them away on a telephone. */}
+      {/* The roles are explicit, because the CSS for telephones removes a table's implicit ones. */}
       <table role="table" class="reflow dense">
         <thead role="rowgroup">
           <tr role="row">

@@ -3,7 +3,7 @@ import { changeQuery } from './place.ts'
 export interface Segment {
   readonly value: string
   readonly title: string
-  /** Null: not known. */
+  /** The count of rows with this value, or null if it is not known. */
   readonly count?: number | null
   readonly tone?: '' | 'warn' | 'bad'
 }
@@ -21,9 +21,9 @@ export function Segments({
   label: string
   chosen: string
   segments: readonly Segment[]
-  /** Other parameters of the address that lose their meaning. */
+  /** The parameters of the address that are removed when this filter changes, because they lose their meaning. */
   leave?: readonly string[]
-  /** The counts are not known yet, and are not shown. */
+  /** True while the counts are not known yet. They are then hidden. */
   isLoading?: boolean
 }) {
   return (

@@ -10,13 +10,13 @@ import type { Page } from './server/listing.ts'
 export interface TableColumn<Row> {
   /** Name of the server's column; one that the server does not know cannot be sorted or filtered. */
   readonly name: string
-  /** Empty: only people who cannot see the column hear what it is. */
+  /** The column's title. If it is empty, only screen readers announce the column. */
   readonly title: string
-  /** Heard instead of an empty title; default: the word for actions. */
+  /** The text that screen readers announce for an empty title. The default is the word for actions. */
   readonly heard?: string
   readonly cell: (row: Row) => ComponentChildren
   readonly sorted?: boolean
-  /** A field in the head: text, or one of some values. */
+  /** The column's filter in the table's head: a text field, or a choice of values. */
   readonly filter?: 'text' | readonly (readonly [value: string, title: string])[]
   readonly hint?: string
   /** Classes of kit.css: `num`, `low`, `lowest`, `clip`, `lead`, `line`, `half`, `corner`, `skip-narrow`, `wrap`, `meter-cell`. */
@@ -24,7 +24,7 @@ export interface TableColumn<Row> {
 }
 
 export interface TableWords {
-  /** The rows were read so long ago. */
+  /** Returns the text that says how long ago the rows were read. */
   readonly aged: (ageMs: number) => string
   readonly count: (from: number, to: number, total: number) => ComponentChildren
   readonly none: string
@@ -49,7 +49,7 @@ export interface TableProps<Row> {
   readonly title: string
   /** Sort, page and filters: the parameters of the address. */
   readonly query: URLSearchParams
-  /** Those that are no filters, but say which list it is. */
+  /** The parameters of the address that select the list instead of filtering it. */
   readonly choices?: readonly string[]
   /** Filters that the page itself sets. */
   readonly fixed?: Readonly<Record<string, string>>
@@ -59,7 +59,7 @@ export interface TableProps<Row> {
   readonly rowLook?: (row: Row) => string
   readonly words: TableWords
   readonly bar?: (page: Page<Row> | undefined) => ComponentChildren
-  /** The bar has a search field. */
+  /** True if the bar above the table has a search field. */
   readonly hasSearch?: boolean
   readonly foot?: ComponentChildren
   readonly dense?: boolean
@@ -71,9 +71,9 @@ const filterPauseMs = 300
 const sizes = [50, 100, 200]
 const bones = ['a', 'b', 'c', 'd', 'e', 'f']
 
-/** Parameters that leave no row out. */
+/** The parameters of the address that do not filter rows. */
 const views: ReadonlySet<string> = new Set(['sort', 'page', 'size'])
-/** After this time an answer is lost. */
+/** The time after which a request counts as lost. */
 const patienceMs = 20_000
 
 /**
@@ -85,14 +85,14 @@ export function Table<Row>(props: TableProps<Row>) {
   const { shown, fresh, trouble, reload } = useRows(props)
   const sort = props.fixed?.sort ?? query.get('sort') ?? ''
   const filters = columns.filter(({ filter }) => filter !== undefined)
-  // On a telephone there is no head, and so none of its fields.
+  // A telephone hides the table's head with its text filters, so it gets a search field instead.
   const isSearched = !props.hasSearch && filters.some(({ filter }) => filter === 'text')
-  // A link may bring filters that have no field here.
+  // Filters from the address are listed too, because a link may set one that has no field here.
   const chosen = [...query].flatMap(([name, value]) =>
     value === '' || views.has(name) || props.choices?.includes(name) ? [] : [name],
   )
   const isFiltered = chosen.length > 0
-  // Where there is nothing, there is nothing to search or to explain.
+  // A list without any rows shows neither search nor explanations.
   const isBare = shown !== undefined && shown.all === 0 && !isFiltered
   const clear = (
     <button
@@ -117,7 +117,7 @@ export function Table<Row>(props: TableProps<Row>) {
         </Notice>
       )}
       <section class="table-scroll tall" tabIndex={0} aria-label={title}>
-        {/* Its roles are written out, because CSS takes them away on a telephone. */}
+        {/* The roles are explicit, because the CSS for telephones removes a table's implicit ones. */}
         <table role="table" class={`reflow ${dense ? 'dense' : ''}`}>
           <thead role="rowgroup">
             <tr role="row">
@@ -190,12 +190,12 @@ function useRows<Row>({ server, path, query, fixed = {}, rowKey, onPage }: Table
   const asked = new URLSearchParams(query)
   for (const [name, value] of Object.entries(fixed)) asked.set(name, value)
   const address = `${path}?${asked}`
-  /** While it is the same, rows stay where they are. */
+  /** Rows keep their positions for as long as this value stays the same. */
   const goal = `${wish} ${server.changes} ${address}`
   const last = useRef<Look>(undefined)
   useEffect(() => {
     const before = last.current
-    // One look at a time: a slow server is not asked faster.
+    // Only one request runs at a time, so that a slow server gets no additional load.
     if (before?.goal === goal && performance.now() - before.sinceMs < patienceMs) return
     before?.stop.abort()
     const own: Look = { goal, sinceMs: performance.now(), stop: new AbortController() }
@@ -328,7 +328,8 @@ export function SearchField({
   const [typed, setTyped] = useState(value)
   const timer = useRef<ReturnType<typeof setTimeout> | undefined>(undefined)
   const sent = useRef(value)
-  // The address may change without this field: Back, or "clear the filter". What it sent itself may be behind the keys.
+  // The field follows changes of the address, such as by Back. It ignores those that it caused, which may lag behind
+  // the typing.
   useEffect(() => {
     if (value === sent.current) return
     clearTimeout(timer.current)

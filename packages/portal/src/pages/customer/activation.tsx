@@ -12,7 +12,7 @@ import { Trouble } from '../trouble.tsx'
 import { useRead } from '../use-read.ts'
 import { ConfigurationPanel } from './configuration-panel.tsx'
 
-/** Step by step from an id to a cluster that renews itself. */
+/** The page that leads from a new installation id to a cluster that renews its authorization by itself. */
 export function ActivationPage({ query }: PageProps) {
   const { texts } = usePortal()
   const words = texts.activation
@@ -73,7 +73,7 @@ export function ActivationPage({ query }: PageProps) {
   )
 }
 
-/** The cluster has no identity yet: it needs the id and a code. */
+/** The steps for a cluster that is not activated yet, and needs the id and a one-time code. */
 function First({ one }: { one: Installation }) {
   const { texts, format, me, refresh } = usePortal()
   const words = texts.activation
@@ -120,7 +120,7 @@ function First({ one }: { one: Installation }) {
   )
 }
 
-/** The cluster renews its authorization by itself; these are the commands for everything else. */
+/** The commands for an activated cluster, which normally renews its authorization by itself. */
 function Again({ one }: { one: Installation }) {
   const { texts, format } = usePortal()
   const words = texts.activation

@@ -10,7 +10,7 @@ import { refusalText } from '../refusal-text.ts'
 import { Trouble } from '../trouble.tsx'
 import { useRead } from '../use-read.ts'
 
-/** A key that lets the ERP work today, whatever has happened to license or cluster. */
+/** The page for emergency keys, which let the ERP work today whatever has happened to the license or the cluster. */
 export function EmergencyPage({ query }: PageProps) {
   const { texts, format } = usePortal()
   const { nowMs } = useLive()

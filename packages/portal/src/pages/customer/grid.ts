@@ -21,8 +21,8 @@ export interface RowSums {
   readonly homologation: number
   readonly changes: number
   /**
-   * Why the row cannot be saved. A row that nobody touched may be above a contract that became smaller: it does not keep others
-   * from being saved.
+   * The reason why the row cannot be saved. An unedited row has none, even if it exceeds a contract that became
+   * smaller.
    */
   readonly problem?: 'over' | 'noNumber'
 }

@@ -9,12 +9,12 @@ import { refusalText } from '../refusal-text.ts'
 import { Trouble } from '../trouble.tsx'
 import { useRead } from '../use-read.ts'
 
-/** As the server takes it, before base64. */
+/** The size limit of the signed term's file in bytes, before base64. It matches the server's limit. */
 const fileSizeMax = 5_000_000
 
 type Field = 'serial' | 'reference' | 'signedBy' | 'document' | 'file' | ''
 
-/** A clone of the hardlock needs a signed term: write it, sign it, send it. */
+/** The page on which a customer gets, signs and uploads the term of responsibility for a clone of the hardlock. */
 export function HardlockPage() {
   const { texts, me } = usePortal()
   const words = texts.hardlock

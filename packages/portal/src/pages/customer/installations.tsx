@@ -306,13 +306,13 @@ function One({ id }: { id: string }) {
   )
 }
 
-/** What to do in this state. */
+/** Tells the customer what to do in the installation's current state. */
 function Advice({ one }: { one: Installation }) {
   const { texts, format, me } = usePortal()
   const advice = texts.installations.advice[one.state]
   if (advice === undefined) return null
   const { revoked, validUntil = '', contract, contractUntil } = one
-  // The cluster has all that the contract gives.
+  // A refresh cannot help if the authorization already lasts until the end of the contract.
   if (['contingency', 'expired'].includes(one.state) && validUntil >= contractUntil) {
     if (me.contractEnds?.some((end) => end.contract === contract)) return null
     const words = texts.contractEnd
@@ -346,7 +346,7 @@ function Advice({ one }: { one: Installation }) {
   )
 }
 
-/** What happens to the units of a cluster that does not give the id up by itself. */
+/** Returns the sentences about what happens to the units if the id is given up without its cluster. */
 function useLossWords({ loss: { left, held }, units }: RouteAnswer<'installation'>): readonly Consequence[] {
   const { texts, format } = usePortal()
   const words = texts.installations
@@ -372,7 +372,7 @@ function ActionDialog({
 }) {
   const { texts, format, refresh } = usePortal()
   const words = texts.installations
-  // The page reloads behind the dialog, which keeps showing what its action will name.
+  // The dialog keeps the installation as it was when it opened, because its action must name the revision shown.
   const [one] = useState(latest)
   const installation = one.id
   const shown = { installation, seen: one.revision }

@@ -12,7 +12,7 @@ import { type Edits, keyOf, sumsOf, unitsOf } from './grid.ts'
 import { ShareNotices } from './share-notices.tsx'
 import { UndistributedNotice, WholeContractNotice } from './undistributed.tsx'
 
-/** Units of the contract, product by product, over the installations. */
+/** The page that distributes the units of each product over the contract's installations. */
 export function LicensesPage({ query }: PageProps) {
   const { texts, format } = usePortal()
   const words = texts.licenses
@@ -102,7 +102,11 @@ export function LicensesPage({ query }: PageProps) {
   )
 }
 
-/** @param isStaff the vendor's people look at it */
+/**
+ * The grid of shares, by product and installation.
+ *
+ * @param isStaff true if the vendor's staff views it
+ */
 export function Grid({ licenses, isStaff = false }: { licenses: Licenses; isStaff?: boolean }) {
   const { texts, format, refresh } = usePortal()
   const words = texts.licenses
@@ -110,7 +114,7 @@ export function Grid({ licenses, isStaff = false }: { licenses: Licenses; isStaf
   const [edits, setEdits] = useState<Edits>(new Map())
   const [trouble, setTrouble] = useState('')
   const [isBusy, setBusy] = useState(false)
-  /** The version in which the typing began. The table goes on showing the newest one. */
+  /** The contract's version when the person began to edit. The table goes on showing the newest version. */
   const seen = useRef<number | undefined>(undefined)
   if (edits.size === 0) seen.current = version
   const sums = rows.map((row) => sumsOf(row, columns, edits))
@@ -363,7 +367,7 @@ function CellNote({ row, at }: { row: LicenseRow; at: number }) {
   if (typeof installed === 'number' && installed !== share) {
     return <span class="sub">{words.comes(format.number(installed), format.number(share))}</span>
   }
-  // A cluster that has its share, and has not reported it, still holds the units of its last key.
+  // A cluster that got its new share, and has not reported it yet, still holds the units of its earlier key.
   if (!bound) return null
   return <span class="sub">{words.bound(format.number(bound.units), format.calendarDay(bound.until))}</span>
 }

@@ -17,7 +17,7 @@ function codeInAddress(): readonly [id: string, code: string] {
   return /^TR-[\w-]+$/.test(id) ? [id, code] : ['', '']
 }
 
-/** Renewing a cluster that cannot reach the vendor: people carry the request, or only read a code aloud. */
+/** The page that renews a cluster without network, from its request file or from a code that somebody reads aloud. */
 export function OfflinePage() {
   const { texts, format, me, refresh } = usePortal()
   const words = texts.offline
@@ -57,7 +57,7 @@ export function OfflinePage() {
               onChange={(event) => {
                 const field = event.currentTarget
                 const file = field.files?.[0]
-                // The same file can be chosen again after an error.
+                // The field is cleared after reading, so that the same file can be chosen again after an error.
                 if (file)
                   void readUpload(file)
                     .then((request) => ask('file', { request }))

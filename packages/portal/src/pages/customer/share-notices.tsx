@@ -3,7 +3,7 @@ import type { Licenses } from '../../api/index.ts'
 import { usePortal } from '../context.ts'
 import { More } from '../more.tsx'
 
-/** The cells of the grid show the others. */
+/** The limit on the lines of one notice. The cells of the grid show the other cases. */
 const LINES_MAX = 5
 
 /** Why installations get less than somebody has distributed to them. */

@@ -9,7 +9,7 @@ import { isChangedMeanwhile, refusalText } from '../refusal-text.ts'
 import { Trouble } from '../trouble.tsx'
 import { useRead } from '../use-read.ts'
 
-/** The vendor's terms of use: an administrator of the contract's company accepts them for all. */
+/** The page with the vendor's terms of use. An administrator of the contract's company accepts them for everybody. */
 export function TermsPage() {
   const { texts, format } = usePortal()
   const words = texts.terms
@@ -44,7 +44,7 @@ function Terms({ eula, state }: { eula: Eula; state: EulaState }) {
   const [typed, setTyped] = useState(String(acceptance?.employees ?? ''))
   const hasSize = choices[COMPANY_SIZE] === true && typed !== ''
   const isWrong = hasSize && !/^[1-9]\d*$/.test(typed)
-  /** Of the answer that the fields show. */
+  /** The version of the stored answer that the fields show. */
   const [version, setVersion] = useState(state.version ?? '')
   const about = { eula: eula.id, version, language: format.language }
   const lines = optionalLines(eula.optional, size.consent)
@@ -82,7 +82,7 @@ function Terms({ eula, state }: { eula: Eula; state: EulaState }) {
       <Panel title={words.text}>
         <section class="panel-body scroll-text" tabIndex={0} aria-label={words.text}>
           {eula.text.split(/\n{2,}/).map((part, at) => (
-            // The text never changes: it is a version.
+            // The position can be the key, because the text of one version never changes.
             <p key={String(at)}>{part}</p>
           ))}
         </section>

@@ -106,7 +106,7 @@ function Causes({ one }: { one: Demand }) {
   )
 }
 
-/** In how many hours would so many units have been enough? */
+/** Shows in how many hours a chosen number of units would have been enough. */
 function WhatIf({ one }: { one: Demand }) {
   const { texts, format } = usePortal()
   const words = texts.usage
@@ -115,7 +115,7 @@ function WhatIf({ one }: { one: Demand }) {
   const hoursOf = (needs: Demand['needs']) => needs.reduce((sum, { hours }) => sum + hours, 0)
   const fine = (limit: number) => hoursOf(one.needs.filter((need) => need.units <= limit))
   const all = hoursOf(one.needs)
-  // The idle units of this product are in `contracted` already.
+  // Only other products count as substitutes, because this product's idle units are already part of `contracted`.
   const substitutes = one.idle?.filter(({ product }) => product !== one.product) ?? []
   const difference = (units ?? 0) - one.contracted - substitutes.reduce((sum, idle) => sum + idle.units, 0)
   return (

@@ -7,7 +7,7 @@ import { useProductNames } from '../use-product-names.ts'
 import { useRead } from '../use-read.ts'
 import { DeskTable } from './list-page.tsx'
 
-/** Everything that anybody did. Each line carries the hash of the one before. */
+/** The page of the audit, which records every action. Each line contains the hash of the line before. */
 export function AuditPage({ query }: PageProps) {
   const { texts, format } = usePortal()
   const { nowMs } = useLive()

@@ -19,7 +19,7 @@ export function CatalogPage() {
   const { value, trouble } = useRead('catalog', {})
   const [isPublishing, setPublishing] = useState(false)
   const { current, earlier = [], text = '' } = value ?? {}
-  /** Somebody may have published another one a moment ago. */
+  /** The catalog is read again for the download, because somebody may have just published another one. */
   const download = async () => {
     try {
       saveFile('catalog.json', (await read('catalog', {})).text)
@@ -90,7 +90,7 @@ export function CatalogPage() {
   )
 }
 
-/** First what changes, and for whom. */
+/** The dialog that shows what a new catalog changes, and for which contracts, and then publishes it. */
 function PublishDialog({ onClose }: { onClose: () => void }) {
   const { texts, format, refresh } = usePortal()
   const words = texts.catalog

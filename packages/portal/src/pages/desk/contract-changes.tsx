@@ -4,7 +4,7 @@ import { usePortal } from '../context.ts'
 import { differenceText, sharesText, unitsText } from '../history-text.ts'
 import { useProductNames } from '../use-product-names.ts'
 
-/** The rest is counted: a first import has thousands of contracts. */
+/** The limit on the contracts that are listed. The rest are only counted, because a first import has thousands. */
 const shownMax = 200
 
 /** What an import or an edit would change. */

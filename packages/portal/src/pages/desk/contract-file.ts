@@ -17,14 +17,14 @@ const titles = {
 } as const
 type Column = keyof typeof titles
 type Cells = TableRow<Column>['cells']
-/** All lines of a contract must agree on these; after the first line, they may be empty. */
+/** The columns on which all lines of a contract must agree. After its first line, they may be empty. */
 const shared = ['customer', 'taxId', 'validUntil'] as const
 const needed: readonly Column[] = ['contract', 'customer', 'taxId', 'validUntil', 'product']
 
 export type ReadContracts =
   | {
       readonly contracts: readonly ImportedContract[]
-      /** Of a table: for each contract, the line of each product. */
+      /** For a table file, the line number of each product of each contract. */
       readonly lines?: readonly (readonly number[])[]
     }
   | {
@@ -78,7 +78,7 @@ function fromTable(rows: readonly TableRow<Column>[]): ReadContracts {
   }
 }
 
-/** An absent column or an empty cell changes nothing. */
+/** Makes a contract of a table's cells. An absent column or an empty cell keeps the stored value. */
 function contractOf(cells: Cells, products: readonly ContractItem[]): ImportedContract {
   const { contract, customer, customerName, taxId, company, validUntil, salesman, modality } = cells
   return {
@@ -100,7 +100,7 @@ const columns: ReadonlyMap<string, Column> = new Map([
   ['id', 'product'],
 ])
 
-/** Where a field that the server has refused is: `contracts[2].products[0].id`. */
+/** Finds the contract, product and column of a refused field such as `contracts[2].products[0].id`. */
 export function columnOf(
   field: string,
 ): { readonly contract: number; readonly product?: number; readonly column: string } | undefined {
@@ -113,7 +113,7 @@ export function columnOf(
   }
 }
 
-/** Sheets in Brazil write 31/03/2027. */
+/** Converts a day as Brazilian spreadsheets write it, 31/03/2027, to 2027-03-31. */
 const dayOf = (text: string): string => text.replace(/^(\d{2})\/(\d{2})\/(\d{4})$/, '$3-$2-$1')
 
 function fromJson(text: string): ReadContracts {

@@ -5,10 +5,10 @@ export type TextName = (typeof needed)[number] | 'customerName' | 'company' | 's
 
 /** A contract as it is typed. */
 export type ContractForm = Readonly<Record<TextName, string>> & {
-  /** Of the stored contract that the form began with; absent: it is new. */
+  /** The version of the stored contract that the form began with. Absent for a new contract. */
   readonly version?: string
   readonly modality: 'current' | 'legacy'
-  /** By id. `isEnabled`: the product is in the contract without counted units. */
+  /** The typed values of each product, by its id. `isEnabled` means that it is in the contract without counted units. */
   readonly products: ReadonlyMap<
     number,
     { readonly quantity: string; readonly overdraft: string; readonly isEnabled: boolean }
@@ -51,7 +51,7 @@ export function formOf(details: ContractDetails): ContractForm {
   }
 }
 
-/** The newer contract with what was typed over the older one. Where both have changed a value, the newer contract wins. */
+/** Applies the edits that were typed over `older` to `newer`. Where both have changed a value, `newer` wins. */
 export function carryOver(typed: ContractForm, older: ContractForm, newer: ContractForm): ContractForm {
   const pick = <T>(of: (form: ContractForm) => T): T =>
     JSON.stringify(of(older)) === JSON.stringify(of(newer)) ? of(typed) : of(newer)

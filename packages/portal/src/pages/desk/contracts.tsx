@@ -29,7 +29,7 @@ function All({ query: given }: PageProps) {
   const [isImporting, setImporting] = useState(given.has('import'))
   const [isCreating, setCreating] = useState(false)
   const productName = useProductNames()
-  /** A new list shows what was imported at its place. */
+  /** The count of imports. A change of it rebuilds the list, which then shows the imported contracts in their order. */
   const [imports, setImports] = useState(0)
   return (
     <>
@@ -93,7 +93,7 @@ function All({ query: given }: PageProps) {
   )
 }
 
-/** First what would change, then the change. */
+/** The dialog that shows what an import would change, and then imports the contracts. */
 function ImportDialog({ onImport, onClose }: { onImport: () => void; onClose: () => void }) {
   const { texts, format, refresh } = usePortal()
   const words = texts.contracts

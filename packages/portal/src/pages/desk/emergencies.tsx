@@ -9,13 +9,13 @@ import type { PageProps } from '../page-props.ts'
 import { refusalText } from '../refusal-text.ts'
 import { DeskTable } from './list-page.tsx'
 
-/** Emergency keys by telephone, and all that were given. */
+/** The page on which the desk issues emergency keys by telephone, and sees all that were issued. */
 export function EmergenciesPage({ query: given }: PageProps) {
   const { texts, format } = usePortal()
   const words = texts.emergencies
   const query = new URLSearchParams(given)
   query.delete('id')
-  /** A new list shows the new key. */
+  /** The count of keys issued here. A change of it rebuilds the list, which then shows the new key. */
   const [issues, setIssues] = useState(0)
   return (
     <>
@@ -182,7 +182,7 @@ function Issue({ first, onIssue }: { first: string; onIssue: () => void }) {
 
 const pauseMs = 300
 
-/** The installation whose id somebody types from the telephone. */
+/** Looks up the installation whose id a clerk types during a telephone call. */
 function useInstallation(typed: string): DeskInstallation | undefined {
   const { beat } = useLive()
   const [found, setFound] = useState<DeskInstallation>()

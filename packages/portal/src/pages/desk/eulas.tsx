@@ -160,7 +160,7 @@ function PublishDialog({ customers, onClose }: { customers: number; onClose: () 
             language,
             text: values[`text ${language}`] ?? '',
             mandatory: linesOf(`mandatory ${language}`),
-            // The same line has the same id in both languages.
+            // The id comes from the line's position, so that a line has the same id in both languages.
             optional: linesOf(`optional ${language}`).map((text, at) => ({ id: `choice-${at + 1}`, text })),
           })),
         })

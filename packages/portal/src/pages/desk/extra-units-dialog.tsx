@@ -7,7 +7,7 @@ import { refusalText } from '../refusal-text.ts'
 
 interface ExtraUnitsDialogProps {
   readonly details: ContractDetails
-  /** Absent: the dialog adds units. */
+  /** The extra units to remove. If absent, the dialog adds units. */
   readonly removed?: ExtraUnitsRow | undefined
   readonly onClose: () => void
 }

@@ -2,10 +2,11 @@ import type { Texts } from '../../texts/index.ts'
 import { columnOf, type ReadContracts } from './contract-file.ts'
 
 /**
- * What the server has refused of a file, with the line and the column of a table, or the contract and the field of JSON.
+ * Describes a refused value of an imported file, with its line and column in a table, or its contract and field in
+ * JSON.
  *
  * @param refusal the fields of the server's problem document
- * @returns undefined: the refusal is not about one contract
+ * @returns undefined if the refusal is not about one contract
  */
 export function importErrorText(
   refusal: Readonly<Record<string, unknown>>,

@@ -337,7 +337,7 @@ function ActionDialog({
 }) {
   const { texts, format, refresh } = usePortal()
   const words = texts.deskInstallations.actionLabels[action]
-  // The page reloads behind the dialog, which keeps showing what its action will name.
+  // The dialog keeps the installation as it was when it opened, because its action must name the revision shown.
   const [one] = useState(latest)
   const { id: installation, revision: seen } = one
   return (

@@ -11,7 +11,7 @@ import { DeskTable } from './list-page.tsx'
 const tones = { waiting: 'info', sent: 'ok', failed: 'bad', outdated: 'idle' } as const
 const states = ['failed', 'waiting', 'sent', 'outdated'] as const
 
-/** Letters to customers, and those that did not arrive. */
+/** The page of the e-mails to customers, including those that could not be sent. */
 export function MailsPage({ query }: PageProps) {
   const { texts, format, me, refresh } = usePortal()
   const { nowMs } = useLive()

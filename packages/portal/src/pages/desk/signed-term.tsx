@@ -5,7 +5,7 @@ import { bytesOf, saveFile } from '../files.ts'
 import { refusalText } from '../refusal-text.ts'
 import { useRead } from '../use-read.ts'
 
-/** A signed term for a clone of the hardlock: look at it, and program the device. */
+/** The dialog in which the desk reviews a signed term for a clone of the hardlock, and then programs the device. */
 export function SignedTermDialog({ request, onClose }: { request: string; onClose: () => void }) {
   const { texts, format } = usePortal()
   const words = texts.signedTerm
@@ -18,7 +18,7 @@ export function SignedTermDialog({ request, onClose }: { request: string; onClos
       </Dialog>
     )
   }
-  // The customer chose the name of the file: only its kind is kept.
+  // Only the extension of the file's name is kept, because the customer chose that name.
   const fileName = `${term.reference}${/\.(pdf|png|jpe?g)$/i.exec(term.fileName)?.[0] ?? '.bin'}`
   const command = [
     'tranca-vendor hardlock clone',
@@ -49,5 +49,5 @@ export function SignedTermDialog({ request, onClose }: { request: string; onClos
   )
 }
 
-/** For a shell: customers write these texts. */
+/** Quotes a text for a shell. Customers write these texts, so they must not become commands. */
 const quoted = (text: string): string => `'${text.replaceAll("'", "'\\''")}'`

@@ -10,7 +10,7 @@ import { DeskTable } from './list-page.tsx'
 import { SetupNotices } from './setup-notices.tsx'
 import { SignedTermDialog } from './signed-term.tsx'
 
-/** The worst first. */
+/** The color of each kind of case, the worst kind first. */
 const kinds: Readonly<Record<CaseKind, Tone>> = {
   refreshFailed: 'bad',
   duplicate: 'bad',
@@ -65,7 +65,7 @@ export function TodayPage({ query }: PageProps) {
       <div class="figures four first">
         {(Object.keys(kinds) as CaseKind[]).map((kind) => {
           const count = counts?.[kind] ?? 0
-          // These are rare, and the others fill two rows.
+          // Rare kinds of cases are shown only when they occur, because the others already fill two rows.
           if (
             [
               'refreshFailed',
@@ -249,6 +249,6 @@ export function TodayPage({ query }: PageProps) {
   )
 }
 
-/** The last days are worse than the first ones. */
+/** Returns the color of a case. Some cases become more urgent in their last days. */
 const toneOf = (kind: CaseKind, { days }: Case['facts']): Tone =>
   (kind === 'expiring' || kind === 'contractEnding') && Number(days) <= 3 ? 'bad' : kinds[kind]

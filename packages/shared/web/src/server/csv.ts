@@ -4,7 +4,7 @@ import { type Listing, ListingError } from './listing.ts'
 
 export interface CsvOptions {
   readonly language: 'en' | 'pt-BR'
-  /** Times are dates and times of this zone, which spreadsheets can read. Undefined: ISO 8601 in UTC, for programs. */
+  /** The zone in which times are written for spreadsheets. If undefined, they are ISO 8601 in UTC, for programs. */
   readonly zone: string | undefined
 }
 

@@ -3,16 +3,16 @@ export interface Column<Row> {
   readonly of: (row: Row) => string | number | undefined
   /** How a filter compares: `part` of the text (default), the `whole` value, or a `word` of several. */
   readonly match?: 'part' | 'whole' | 'word'
-  /** What else a filter finds, such as the number beside a name. */
+  /** Returns further text that a filter matches, such as the number beside a name. */
   readonly also?: (row: Row) => string
-  /** How an export writes it; default: as it is. */
+  /** How an export formats the column's values. By default, they are written as they are. */
   readonly kind?: 'time' | 'duration'
 }
 
 export interface Listing<Row> {
   readonly key: (row: Row) => string | number
   readonly columns: Readonly<Record<string, Column<Row>>>
-  /** `name`, or `-name` for the largest first. */
+  /** The default order: a column's `name`, or `-name` for the largest first. */
   readonly sort: string
   /** Rows that sort alike stay in the order in which they come. Default: the order of their keys. */
   readonly keepsOrder?: boolean
@@ -24,10 +24,10 @@ export interface Asked {
   readonly sort: string
   readonly page: number
   readonly size: number
-  /** Text that any column may have. */
+  /** The text to search for in all columns. */
   readonly find: string
   readonly filters: ReadonlyMap<string, string>
-  /** Keys of rows that the page shows now: they are answered again, wherever they are. */
+  /** The keys of the rows that the page shows now. They are sent again, wherever they now sort. */
   readonly keep: ReadonlySet<string>
 }
 
@@ -35,20 +35,20 @@ export interface Page<Row> {
   readonly rows: readonly Row[]
   /** The rows of `keep` that are still there. */
   readonly kept: readonly Row[]
-  /** Rows after filters, and without them. */
+  /** The count of rows that pass the filters. */
   readonly total: number
   readonly all: number
   readonly page: number
   readonly size: number
-  /** Only if the rows were read long ago. */
+  /** The age of the rows. It is present only if they were read long ago. */
   readonly ageMs?: number
-  /** By column and value: rows that the other filters leave. */
+  /** For each counted column and value, the count of rows that pass the other filters. */
   readonly counts: Readonly<Record<string, Readonly<Record<string, number>>>>
 }
 
 export const listingLimits = { sizeMax: 200, size: 50, keepMax: 200, textMax: 512 } as const
 
-/** A query that fits no list. */
+/** The error for a query with a parameter or value that the list does not accept. */
 export class ListingError extends Error {
   readonly field: string
   readonly value: string
@@ -187,11 +187,17 @@ interface Found<Row> extends Pick<Page<Row>, 'counts'> {
   readonly found: readonly Row[]
 }
 
-/** What was found in the same rows: people ask the same each second, and a hundred thousand rows take long. */
+/**
+ * The cached results for each array of rows. Pages repeat their query each second, and 100,000 rows take long to sort.
+ */
 const seen = new WeakMap<readonly unknown[], Map<string, Found<unknown>>>()
 const seenMax = 16
 
-/** @param listing the same for the same rows */
+/**
+ * Filters, sorts and counts rows, with a cache.
+ *
+ * @param listing must be the same in each call with the same rows
+ */
 function look<Row>(rows: readonly Row[], listing: Listing<Row>, asked: Asked): Found<Row> {
   const answers = seen.getOrInsertComputed(rows, () => new Map())
   const question = JSON.stringify([asked.sort, asked.find, ...asked.filters])
@@ -231,7 +237,7 @@ function filtered<Row>(
       ({ match = 'part', kind }) => match === 'part' && kind === undefined,
     )
     const part = plain(find)
-    // One text for each row: many short ones take several times as long.
+    // The searched columns are joined into one text for each row, because many short texts take several times as long.
     const textOf = (row: Row) => searched.map(({ of, also }) => `${of(row) ?? ''}\n${also?.(row) ?? ''}`)
     tests.push((row) => plain(textOf(row).join('\n')).includes(part))
   }
@@ -255,7 +261,7 @@ function testOf<Row>({ of, also, match }: Column<Row>, wanted: string): (row: Ro
     plain(String(of(row) ?? '')).includes(part) || (also !== undefined && plain(also(row)).includes(part))
 }
 
-/** Letters that have no accents, by those that were seen. */
+/** A cache of the unaccented form of each letter that has occurred. */
 const letters = new Map<string, string>()
 const lettersMax = 10_000
 
@@ -268,14 +274,17 @@ function withoutAccent(letter: string): string {
   return own
 }
 
-/** Without case and accents: who types `marcia` finds Márcia. There may be a million texts to compare. */
+/**
+ * Removes case and accents, so that `marcia` finds Márcia. It must be fast, because a search may compare a million
+ * texts.
+ */
 function plain(text: string): string {
   return (/^[\n -~]*$/.test(text) ? text : text.replace(/[^\n -~]/gu, withoutAccent)).toLowerCase()
 }
 
 const digitsMax = 20
 
-/** `ws-9` comes before `ws-10`. */
+/** Returns the key by which a value is sorted, so that `ws-9` comes before `ws-10`. */
 function orderOf(value: string | number | undefined): string | number | undefined {
   if (typeof value !== 'string') return value
   return plain(value).replace(/\d+/g, (digits) => digits.padStart(digitsMax, '0'))
