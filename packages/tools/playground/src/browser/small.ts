@@ -78,3 +78,6 @@ export class AsyncLocalStorage {
     throw new Error('a browser has no AsyncLocalStorage.run of node:async_hooks')
   }
 }
+
+/** node:util. The metrics library makes its debug logger when it loads. */
+export const debuglog = () => () => undefined
