@@ -15,7 +15,7 @@ export type KeyRow = Selectable<Tables['authorizations']>
 
 export interface StoredSharer extends Sharer {
   readonly row: InstallationRow
-  /** The oldest first. */
+  /** The installation's license keys, the oldest first. */
   readonly keys: readonly KeyRow[]
 }
 
@@ -65,7 +65,7 @@ export function undistributedOf(contract: StoredContract): readonly Undistribute
   })
 }
 
-/** The installations that may have units: an id that was given up counts until its units are free, see `losses.ts`. */
+/** Returns the installations that may have units. A given-up id counts until its units are free, see `losses.ts`. */
 export async function sharersOf(db: Db, contract: string): Promise<readonly StoredSharer[]> {
   const own = db
     .selectFrom('installations')
@@ -80,7 +80,10 @@ export async function sharersOf(db: Db, contract: string): Promise<readonly Stor
     .where('installation', 'in', ids)
     .orderBy('serial')
     .execute()
-  const [sharesById, keysById] = [groupedBy(shares, 'installation'), groupedBy(keys, 'installation')]
+  const [sharesById, keysById] = [
+    Map.groupBy(shares, (row) => row.installation),
+    Map.groupBy(keys, (row) => row.installation),
+  ]
   return rows.map((row) => ({
     ...sharerOf(row, sharesById.get(row.id)),
     row,
@@ -105,7 +108,7 @@ export function shareChangesOf(old: StoredContract, next: StoredContract): reado
   })
 }
 
-/** The share of each installation, by product. Without contracts: of all. */
+/** Returns each installation's share of each product, for the given contracts or else for all. */
 export async function sharesByInstallation(
   db: Db,
   of?: readonly string[],
@@ -129,7 +132,8 @@ export async function sharesByInstallation(
     .select(['id', 'products', 'modality'])
     .where('id', 'in', live.select('contract'))
     .execute()
-  const [byContract, byInstallation] = [groupedBy(rows, 'contract'), groupedBy(shares, 'installation')]
+  const byContract = Map.groupBy(rows, (row) => row.contract)
+  const byInstallation = Map.groupBy(shares, (share) => share.installation)
   const units = new Map(rows.map(({ id }) => [id, new Map<number, number>()]))
   for (const contract of contracts) {
     const installations = (byContract.get(contract.id) ?? []).map((row) =>
@@ -175,17 +179,4 @@ function sharerOf(
   const role = state === 'released' ? 'gone' : type === 'homologation' ? 'homologation' : 'counted'
   const distributed = shares.map(({ product, ...units }) => ({ ...units, id: product }))
   return { id, role, distributed, installed: 0, keys: [] }
-}
-
-function groupedBy<Row, Field extends keyof Row>(
-  rows: readonly Row[],
-  field: Field,
-): ReadonlyMap<Row[Field], Row[]> {
-  const groups = new Map<Row[Field], Row[]>()
-  for (const row of rows) {
-    const group = groups.get(row[field]) ?? []
-    group.push(row)
-    groups.set(row[field], group)
-  }
-  return groups
 }

@@ -16,7 +16,7 @@ export interface StoredUse
   readonly utcOffsetMinutes: number
 }
 
-/** A row, and a second one for the sessions of homologation that its cluster has reported apart. */
+/** Splits a row in two if its cluster has reported homologation sessions separately. */
 export function withHomologationApart<Row extends StoredUse>(row: Row): readonly Row[] {
   const { [HOMOLOGATION_USE]: apart, ...features } = row.features
   if (apart === undefined) return [row]
@@ -46,8 +46,10 @@ export function demandsOf(
   const uses = new Map<number, { readonly counted: ProductUse; readonly homologation: ProductUse }>()
   const products = new Map(catalog.products.map((product) => [product.id, product]))
   for (const row of rows.flatMap(withHomologationApart)) {
-    const use = uses.get(row.product) ?? { counted: new ProductUse(), homologation: new ProductUse() }
-    uses.set(row.product, use)
+    const use = uses.getOrInsertComputed(row.product, () => ({
+      counted: new ProductUse(),
+      homologation: new ProductUse(),
+    }))
     use[row.type === 'homologation' ? 'homologation' : 'counted'].add(row)
   }
   const demands = [...uses].map(([product, { counted, homologation }]) => {

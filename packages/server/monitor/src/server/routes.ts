@@ -1,3 +1,4 @@
+import { setTimeout as pause } from 'node:timers/promises'
 import type { ExtraRoute, GatewayOptions } from '@tranca/gateway'
 import { incidentsOf, timelineOf } from '@tranca/health/internal'
 import { expect, historyText } from '@tranca/messages'
@@ -50,7 +51,7 @@ const beatMs = 1_000
 /** How far back the monitor's first page lists incidents: 24 hours. */
 const recentMs = 86_400_000
 const streamMs = 60_000
-/** Bytes of a question by somebody who has not signed in. */
+/** The size limit of a request from somebody who has not signed in. */
 const askSizeMax = 1_024
 /** Days of use that a page can show. */
 const periods = ['1', '7', '30', '90'] as const
@@ -59,9 +60,9 @@ const parts = ['counted', 'homologation']
 export interface MonitorOptions {
   /** The vendor's service, as the configuration names it. Default: the one of the activation. */
   readonly vendorUrl?: string | undefined
-  /** Default: the fields of the line as they are. */
+  /** Describes a line of the history. By default, the line's fields are shown as they are. */
   readonly tellHistory?: TellHistory
-  /** Default: what members say stays in English. */
+  /** Translates the sentences of members. By default, they stay in English. */
   readonly translate?: Translate
   /** Whether the cluster reports its use to the vendor, as the configuration says. Default: as the terms say. */
   readonly sendsUsage?: boolean | undefined
@@ -127,7 +128,7 @@ function cacheOf(readings: Readings, options: MonitorOptions) {
   return { readings, watch, recent, routes, changed, rows: () => readings.rows }
 }
 
-/** Sums, and lists that are sorted, filtered and cut into pages. */
+/** Returns the routes of the monitor: totals, and lists that are sorted, filtered and cut into pages. */
 function monitorRoutes(caches: Caches<ReturnType<typeof cacheOf>>): readonly ExtraRoute[] {
   const tickets = new Tickets(caches.shared.readings)
   const pages = pagesId()
@@ -147,7 +148,8 @@ function monitorRoutes(caches: Caches<ReturnType<typeof cacheOf>>): readonly Ext
       scope: 'namespace',
       answer: async ({ response, signal }, caller) => {
         response.writeHead(200, { 'content-type': 'text/event-stream', 'cache-control': 'no-store' })
-        // The browser opens it again at once, and is asked who it is: people who were removed see nothing more.
+        // The browser reopens an ended stream at once. It is authenticated again then, so a removed person sees nothing
+        // more.
         response.write('retry: 100\n\n')
         const endMs = performance.now() + streamMs
         while (!signal.aborted && performance.now() < endMs) {
@@ -158,7 +160,7 @@ function monitorRoutes(caches: Caches<ReturnType<typeof cacheOf>>): readonly Ext
           })
           if (!signal.aborted)
             response.write(`event: now\ndata: ${JSON.stringify({ ...now, pages } satisfies PageUpdate)}\n\n`)
-          await pause(beatMs, signal)
+          await pause(beatMs, undefined, { signal }).catch(() => undefined)
         }
         response.end()
       },
@@ -422,16 +424,4 @@ function lists(
       },
     }),
   ]
-}
-
-function pause(ms: number, signal: AbortSignal): Promise<void> {
-  return new Promise((resolve) => {
-    const end = () => {
-      clearTimeout(timer)
-      signal.removeEventListener('abort', end)
-      resolve()
-    }
-    const timer = setTimeout(end, ms)
-    signal.addEventListener('abort', end)
-  })
 }
