@@ -11,7 +11,10 @@ import tempfile
 import threading
 import time
 import unittest
+from collections.abc import Awaitable, Callable
 from concurrent.futures import ThreadPoolExecutor
+from functools import partial
+from types import SimpleNamespace
 from typing import Any
 from unittest import mock
 
@@ -189,6 +192,73 @@ class Outage(Case):
         session, holding = GatewaySession(mock.Mock(call=answer), "name"), Holding()
         BLOCKING.run(session.ask("license.checkout", {"owner": "ana"}, None, holding))
         self.assertEqual(holding.end.result, "closed")
+
+
+class Waiting(Case):
+    """Calls wait in the queue of a busy lock, while the test counts how often they wake and which requests the session sends."""
+
+    COUNT = 5
+
+    def setUp(self) -> None:
+        super().setUp()
+        self.wakeups = 0
+        self.holder = self.blocking()
+
+    async def must_cost_nothing(self, session: Session, start: Callable[[], Awaitable[Any]]) -> None:
+        self.wakeups = 0
+        held = self.holder.owner("ana").lock("a")
+        calls = asyncio.gather(*(start() for _ in range(self.COUNT)))
+        await asyncio.to_thread(self.until_queued, self.holder, "a", self.COUNT)
+        with mock.patch.object(session, "_add", wraps=session._add) as added:
+            # The cluster ends this wait after several of the session's probes.
+            with self.assertRaisesRegex(tranca.Refused, "timeout"):
+                await asyncio.to_thread(self.holder.owner("bia").lock, "a", wait_ms=2_500)
+        wakeups, commands = self.wakeups, [call.args[0].operation for call in added.call_args_list if call.args[0].is_command]
+        held.release()
+        await calls
+        self.assertEqual(commands, [])
+        # With `fail_fast`, a call wakes once to join the long waits.
+        self.assertLessEqual(wakeups, 0 if session.outage is None else self.COUNT)
+
+    async def test_a_waiting_task_does_not_wake(self) -> None:
+        async def counted(future: Future, seconds: float | None) -> None:
+            await wait_in_loop(future, seconds)
+            self.wakeups += not future.is_done
+
+        async def work(connector: aio.Connector) -> None:
+            async with connector.lock("a"):
+                pass
+
+        for fail_fast in (True, False):
+            connector = self.awaited(fail_fast=fail_fast)
+            session = (await connector.client())._session
+            with self.subTest(fail_fast=fail_fast), mock.patch.object(aio, "wait_in_loop", counted):
+                await self.must_cost_nothing(session, partial(work, connector))
+
+    async def test_a_waiting_thread_does_not_wake(self) -> None:
+        threads, waiting = self.threads(), set()
+
+        def counted_lock() -> Any:
+            lock = threading.Lock()
+
+            def acquire(timeout: float = -1) -> bool:
+                is_acquired = lock.acquire(timeout=timeout)
+                self.wakeups += not is_acquired and threading.get_ident() in waiting
+                return is_acquired
+
+            return SimpleNamespace(acquire=acquire, release=lock.release)
+
+        def work(connector: tranca.Connector) -> None:
+            waiting.add(threading.get_ident())
+            with connector.lock("a"):
+                pass
+
+        for fail_fast in (True, False):
+            connector = self.blocking(fail_fast=fail_fast)
+            session = connector.client()._session
+            with self.subTest(fail_fast=fail_fast), mock.patch("tranca._steps.threading", wraps=threading, Lock=counted_lock) as module:
+                module.TIMEOUT_MAX = threading.TIMEOUT_MAX
+                await self.must_cost_nothing(session, partial(asyncio.get_running_loop().run_in_executor, threads, work, connector))
 
 
 class DrawByName(Case):

@@ -21,5 +21,5 @@ class Caller(Protocol):
     def send(self, operation: str, fields: dict[str, Any]) -> Future:
         """A command that goes on without its caller."""
 
-    def confirm_soon(self, fields: dict[str, Any]) -> Future | None:
-        """Leaves a `sequence.confirm` to the next draw. None: the caller must send it."""
+    def confirm_soon(self, fields: dict[str, Any], release_follows: bool) -> Future | None:
+        """Holds a `sequence.confirm` back for the next draw, or for the release of a lock. Returns None if the caller must send it."""

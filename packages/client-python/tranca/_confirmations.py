@@ -60,10 +60,14 @@ class Confirmations:
         """When `advance` has something to send."""
         return next(iter(self._waiting.values()), math.inf)
 
-    def admit(self, fields: dict[str, Any]) -> Pending | None:
-        """The request for the session. None: no draw is expected, or too many are open, so the caller confirms the number."""
+    def admit(self, fields: dict[str, Any], release_follows: bool = False) -> Pending | None:
+        """Returns the request that the session must queue. Returns None if the caller must confirm the number itself, because
+        no request is expected soon or too many confirmations are open.
+
+        `release_follows` says that the caller is inside a lock. The release of that lock takes the confirmation along, so both
+        share one entry of the cluster's log."""
         self._committed_at = self._now()
-        if not self._is_busy or len(self._open) >= OPEN_MAX:
+        if not (self._is_busy or release_follows) or len(self._open) >= OPEN_MAX:
             return None
         confirmation = Pending("sequence.confirm", fields, is_known_valid=True)
 

@@ -92,8 +92,8 @@ class Numbers:
     def transaction(self, connection: Connection | None = None) -> Iterator[Transaction]:
         """Runs the `with` block in a database transaction, on `connection` or else on a connection that this method takes. It
         commits at the end of the block, or rolls back after an error. Then it settles (confirms or returns) the numbers that
-        the block drew. If no `connection` was given, a client that draws often may delay the confirmations, and send them to
-        the cluster together with its next request for a number.
+        the block drew. If no `connection` was given, the client may delay the confirmations for up to 100 ms. It then sends
+        them together with its next request for a number, or with the release of an enclosing lock.
 
         with numbers.transaction() as tx:
             number = tx.draw("invoice")

@@ -4,9 +4,10 @@ from __future__ import annotations
 
 from collections.abc import Callable
 
+from ._pending import Pending
 from ._real_time import time
-from ._steps import Future
-from ._undo import ALWAYS_FIT
+from ._steps import Future, Steps
+from ._undo import ALWAYS_FIT, needs_answer
 from .errors import SessionLost
 
 # The interval at which a session with waiting calls checks that the cluster still answers.
@@ -20,8 +21,8 @@ STALL_S = 2 * PROBE_S
 
 class Countdown:
     """Counts down the time for which the cluster may stay silent. The time in which this process is stalled does not count,
-    because the cluster's answer may have arrived meanwhile and still be unread in the socket. A call that waits must read the
-    countdown every `PROBE_S` seconds. Any thread may do so."""
+    because the cluster's answer may have arrived meanwhile and still be unread in the socket. While a call waits, some thread
+    must read the countdown every `PROBE_S` seconds."""
 
     def __init__(self, seconds: float) -> None:
         self._reading: tuple[float, float] = (time.monotonic(), seconds)
@@ -77,6 +78,40 @@ class OutageDetector:
         answer, until_down = self._awaited
         # Any answer of the cluster ends the outage, even a refusal, because it shows that the cluster is up.
         return None if answer.is_done and not isinstance(answer.error, SessionLost) else until_down
+
+
+class LongWaits:
+    """The calls of one session that have waited for more than `PROBE_S`. One thread of the session watches for an outage on
+    behalf of all of them, so they need no timers. Any thread may use this object."""
+
+    def __init__(self) -> None:
+        # The request of each call, by the future on which that call sleeps.
+        self._requests: dict[Future, Pending] = {}
+
+    def __bool__(self) -> bool:
+        return bool(self._requests)
+
+    def wait(self, request: Pending, seconds: float | None) -> Steps[None]:
+        """Waits until the request is answered, `interrupt` is called, or `seconds` have passed."""
+        woken = Future()
+        try:
+            self._requests[woken] = request
+            request.listen(woken.settle)
+            yield woken, seconds
+        finally:
+            self._requests.pop(woken, None)
+            request.forget(woken.settle)
+
+    def interrupt(self) -> None:
+        """Wakes the calls that an outage may end."""
+        for woken, request in self._requests.copy().items():
+            if not woken.is_done and may_be_left(request):
+                woken.settle()
+
+
+def may_be_left(request: Pending) -> bool:
+    """Returns True if the caller may stop waiting for this request, because it is unsent or its effect can be undone."""
+    return request.sent is None or not needs_answer(request.operation)
 
 
 def may_fail_fast(operation: str) -> bool:

@@ -24,7 +24,7 @@ from ._holdings import Holding, Holdings, Key, entries_of
 from ._knocker import Knocker
 from ._line import BROKEN, EVENT, OK, PING, PONG, REFUSED, Line, frame
 from ._marks import keep_mark, show_mark
-from ._outage import PROBE_S, Countdown, OutageDetector, may_fail_fast
+from ._outage import PROBE_S, Countdown, LongWaits, OutageDetector, may_be_left, may_fail_fast
 from ._pending import Pending
 from ._real_time import time
 from ._search import NO_ANSWER, Search, describe, move_step
@@ -91,6 +91,7 @@ class Session:
         self._given_up = None
         # Only the session of a connector with `fail_fast` has a detector.
         self.outage: Optional[OutageDetector] = None
+        self._long_waits = LongWaits()
         # All below belongs to the session's thread.
         # When the lost session, which this connection has resumed, is closed.
         self._farewell_at = None
@@ -189,14 +190,19 @@ class Session:
         if self.outage is None or not may_fail_fast(pending.operation):
             yield pending, seconds
             return
-        since = time.monotonic()
-        while seconds is None or time.monotonic() - since < seconds:
-            yield pending, PROBE_S
-            if pending.is_done:
-                return
-            self.outage.maybe_probe(lambda: self.send("session.get", {"session": self.number}))
-            if pending.sent is None or not needs_answer(pending.operation):
+        until = None if seconds is None else time.monotonic() + seconds
+        yield pending, PROBE_S
+        while not pending.is_done:
+            self._probe()
+            if may_be_left(pending):
                 self.must_not_be_down(pending.operation)
+            left = None if until is None else until - time.monotonic()
+            if left is not None and left <= 0:
+                return
+            yield from self._long_waits.wait(pending, left)
+
+    def _probe(self) -> None:
+        self.outage.maybe_probe(lambda: self.send("session.get", {"session": self.number}))
 
     def unreachable(self, others: Optional[dict] = None) -> Unreachable:
         answers = {**self._last_answers(), **(others or {})}
@@ -223,8 +229,8 @@ class Session:
         self._add(pending)
         return pending
 
-    def confirm_soon(self, fields: dict) -> Optional[Future]:
-        pending = self._confirmations.admit(fields)
+    def confirm_soon(self, fields: dict, release_follows: bool) -> Optional[Future]:
+        pending = self._confirmations.admit(fields, release_follows)
         if pending is not None:
             self._add(pending)
         return pending
@@ -353,6 +359,10 @@ class Session:
             expired, seconds = self._holdings.expire()
             for holding in expired:
                 self.forget(holding)
+            if self._long_waits:
+                self._probe()
+                if self.outage.is_down:
+                    self._long_waits.interrupt()
             self._ended.wait(min(LOOK_S, seconds, self._seconds_left()))
 
     def _seconds_left(self) -> float:

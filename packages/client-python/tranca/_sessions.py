@@ -96,8 +96,8 @@ class Sessions:
         answer = self.current()._session.send(operation, fields)
         return self._until_delivered(answer, fields) if operation == "sequence.confirm" else answer
 
-    def confirm_soon(self, fields: dict[str, Any]) -> Future | None:
-        answer = self.current()._session.confirm_soon(fields)
+    def confirm_soon(self, fields: dict[str, Any], release_follows: bool) -> Future | None:
+        answer = self.current()._session.confirm_soon(fields, release_follows)
         return None if answer is None else self._until_delivered(answer, fields)
 
     def close(self) -> Steps[None]:

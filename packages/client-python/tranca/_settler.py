@@ -483,7 +483,8 @@ class Settler:
             answer = self._session.send("sequence.rollback", {**fields, "database": self.table.database, **why})
         else:
             committed_numbers.note(self.table.database, number._row.counter, number.value)
-            riding = self._session.confirm_soon(fields) if may_ride else None
+            is_in_lock = any(lock._is_open for lock in number._enclosing.locks)
+            riding = self._session.confirm_soon(fields, is_in_lock) if may_ride else None
             answer = self._session.send("sequence.confirm", fields) if riding is None else riding
             if riding is not None:
                 handled.settle()

@@ -79,8 +79,9 @@ class Future:
         try:
             if seconds is not None:
                 return gate.acquire(timeout=min(max(0.0, seconds), threading.TIMEOUT_MAX))
-            # In pieces: elsewhere than on Linux a wait without end cannot be interrupted by Ctrl-C.
-            while not gate.acquire(timeout=1.0):
+            # The main thread wakes once a second to handle Ctrl-C, which does not interrupt this wait on every system.
+            timeout = 1.0 if threading.get_ident() == threading.main_thread().ident else -1
+            while not gate.acquire(timeout=timeout):
                 pass
             return True
         finally:
