@@ -37,7 +37,7 @@ import tranca.sqlalchemy
 from django.conf import settings
 from django.db import connections, transaction
 from sqlalchemy.orm import Session
-from tranca import _settler, _table, _table_check
+from tranca import _prepared, _settler, _table, _table_check
 from tranca._dbapi import _bound, is_autocommit, query, time_limit
 from tranca._dialects import DIALECTS, TRANSACTION_ID, USE_WITH_SERVER
 from tranca._identity import must_be_idle
@@ -1087,7 +1087,7 @@ class PostgreSQL(Server):
         self.must_settle_with_the_only_connection(pool, pool.getconn)
 
     def test_a_document_reads_neither_its_place_nor_its_row(self) -> None:
-        with mock.patch.object(_table, "query", wraps=query) as spy:
+        with mock.patch.object(_table, "query", wraps=query) as spy, mock.patch.object(_prepared, "query", spy):
             for _ in range(2):
                 with self.numbers.transaction(self.db) as tx:
                     spy.reset_mock()
@@ -1095,6 +1095,89 @@ class PostgreSQL(Server):
                 self.assertTrue(number.committed)
         sent = [call.args[1] for call in spy.call_args_list if call.args[0] is self.db]
         self.assertEqual(sent, [USE_WITH_SERVER, TRANSACTION_ID])
+
+    def warm_up(self, post: Callable[[], object]) -> None:
+        for _ in range(_prepared.EXECUTE_AFTER_USES):
+            post()
+
+    def executions(self, connection: Any) -> int:
+        """Returns how often the connection has run a prepared INSERT."""
+        sql = "SELECT COALESCE(SUM(generic_plans + custom_plans), 0) FROM pg_prepared_statements WHERE parameter_types <> '{}'"
+        return int(query(connection, sql)[0][0])
+
+    def test_a_connection_that_draws_often_prepares_the_row(self) -> None:
+        self.warm_up(self.post)
+        with self.assertRaises(KeyError), self.numbers.transaction(self.db) as tx:
+            tx.draw(self.nf)
+            raise KeyError("the order is wrong")
+        with self.numbers.transaction(self.db) as tx:
+            query(self.db, "SAVEPOINT line")
+            undone = tx.draw(self.nf)
+            query(self.db, "ROLLBACK TO line")
+        self.assertEqual((undone.committed, self.post(), self.executions(self.db)), (False, "000011", 3))
+        self.assertEqual(query(self.db, "SELECT COUNT(*) FROM tranca_numbers WHERE serial_no = '000011' AND aborted = 0"), [(1,)])
+
+    def test_a_transaction_outlives_the_loss_of_prepared_statements(self) -> None:
+        self.warm_up(self.post)
+        with self.numbers.transaction(self.db) as tx:
+            query(self.db, f"INSERT INTO invoice VALUES ('{tx.draw(self.nf).text}'); DEALLOCATE ALL")
+            query(self.db, f"INSERT INTO invoice VALUES ('{tx.draw(self.nf).text}'); DEALLOCATE ALL")
+        self.assertEqual(self.post(), "000013")
+        self.assertEqual((self.column("SELECT COUNT(*) FROM invoice"), self.states(13)), ([13], ["confirmed"] * 13))
+
+    def test_frameworks_outlive_a_reset_of_their_connection(self) -> None:
+        alias, engine = self.open_django(), self.engine_of_one()
+
+        def with_django() -> Any:
+            with transaction.atomic(using=alias):
+                tranca.django.draw(self.client, self.nf, using=alias)
+            return connections[alias].connection
+
+        def with_sqlalchemy() -> Any:
+            with engine.begin() as connection:
+                tranca.sqlalchemy.draw(self.client, connection, self.nf)
+                return connection.connection.dbapi_connection
+
+        # The settler's thread would take the only connection of the engine.
+        with mock.patch.object(_table_check.TableCheck, "note", return_value=False):
+            for post in (with_django, with_sqlalchemy):
+                self.warm_up(post)
+                driver = post()
+                self.assertEqual(self.executions(driver), 1)
+                query(driver, "DEALLOCATE ALL")
+                driver.commit()
+                post()
+        self.assertEqual(self.states(24), ["confirmed"] * 24)
+
+    def test_a_pool_that_resets_each_connection_causes_no_failed_statement(self) -> None:
+        with mock.patch.object(_prepared, "query", wraps=query) as spy:
+            for _ in range(2):
+                self.warm_up(lambda: (self.post(), self.db.reset()))
+        self.assertEqual([call.args[1] for call in spy.call_args_list if "EXECUTE" in call.args[1]], [])
+
+    def test_nothing_is_prepared_behind_a_pooler(self) -> None:
+        import psycopg2.extensions
+
+        class Pooled(psycopg2.extensions.connection):
+            def get_backend_pid(self) -> int:
+                return -1
+
+        self.db = psycopg2.connect(options=f"-c search_path={self.schema}", connection_factory=Pooled)
+        self.addCleanup(self.db.close)
+        self.warm_up(self.post)
+        self.assertEqual(query(self.db, "SELECT name FROM pg_prepared_statements"), [])
+
+    def test_a_prepared_row_follows_the_search_path_and_a_new_table(self) -> None:
+        self.warm_up(self.post)
+        self.copy()
+        query(self.db, f"SET LOCAL search_path = {self.schema}_copy")
+        with self.fails("wrongDatabase"), self.numbers.transaction(self.db) as tx:
+            tx.draw(self.nf)
+        query(self.db, f"DROP TABLE tranca_numbers; ALTER TABLE {self.schema}_copy.tranca_numbers SET SCHEMA {self.schema}")
+        self.db.commit()
+        text = self.post()
+        self.assertEqual(self.column(f"SELECT COUNT(*) FROM tranca_numbers WHERE serial_no = '{text}' AND aborted = 0"), [1])
+        self.assertEqual(self.executions(self.db), 2)
 
     def test_a_copy_is_refused_after_draws_from_the_original(self) -> None:
         with self.numbers.transaction() as tx:

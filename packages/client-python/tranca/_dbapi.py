@@ -57,6 +57,12 @@ def with_literals(sql: str, values: Values) -> str:
     return _PARAMETER.sub(lambda found: literal(values[found[1]]), sql)
 
 
+def with_positions(sql: str) -> tuple[str, list[str]]:
+    """Returns the statement with PostgreSQL's placeholders `$1`, `$2` and so on, and the names that they stand for."""
+    names = list(dict.fromkeys(_PARAMETER.findall(sql)))
+    return _PARAMETER.sub(lambda found: f"${names.index(found[1]) + 1}", sql), names
+
+
 @contextmanager
 def short_transaction(connection: Connection) -> Iterator[None]:
     """Commits at the end of the block, also after a read: an open transaction would keep an old snapshot."""

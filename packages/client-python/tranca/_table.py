@@ -17,6 +17,7 @@ from ._dialects import DIALECTS, TRANSACTION_ID, USE_WITH_SERVER
 from ._epoch import Epoch, IntactEpoch, epoch_of
 from ._identity import Identity, MayMove, attempt, identify, must_be_idle, open_database, read_identity, state_of
 from ._mistakes import NotInTransaction, unread_row, wrong_database
+from ._prepared import PreparedStatements
 from ._server import is_file, must_be_writable
 
 KEEP_MS = 90 * 86_400_000
@@ -80,6 +81,7 @@ class Table:
         # A draw has met another server with this table, and `guard` has not followed it yet.
         self.has_moved = False
         self._gives_rows = bool(self.dialect.use_and_place)
+        self._prepared = PreparedStatements()
         with short_transaction(connection):
             is_plain = not self.dialect.is_plain or int(query(connection, self.dialect.is_plain)[0][0]) == 1
         self._is_quick = self.dialect is DIALECTS[0] and is_plain
@@ -119,7 +121,10 @@ class Table:
         insert, values = (self.dialect.use, rows[0].values) if len(rows) == 1 else (_with_rows(self.dialect.use_many, rows), None)
         # MariaDB's ODBC driver crashes the process if an INSERT without parameters gives rows.
         returns = self._returns_epoch and (values is not None or self.dialect.name != "mariadb")
-        returned = query(connection, f"{insert} {self.dialect.returning_epoch}", values) if returns else []
+        returned = []
+        if returns:
+            sql = f"{insert} {self.dialect.returning_epoch}"
+            returned = query(connection, sql) if values is None else self._prepared.query(connection, sql, values)
         count = len(returned) if returns else execute(connection, insert, values)
         written = rows if count == len(rows) else self.present_of(connection, rows)
         if returns and written and not returned:
@@ -136,7 +141,7 @@ class Table:
         None: a document has the number, or this reservation has a tombstone.
         """
         if self._gives_rows:
-            found = query(connection, self.dialect.use_and_place, row.values)
+            found = self._prepared.query(connection, self.dialect.use_and_place, row.values)
             *place, transaction = texts(found[0]) if found else ("none",)
             is_inside = transaction == "open" or (transaction != "none" and has_begun(connection))
             if is_inside and self._identity.mismatch(place) is None:
@@ -151,7 +156,7 @@ class Table:
         """As `use`, but it reads the place only once for each table and server. True: no savepoint can take the row back."""
         if not (self._is_quick and self._gives_rows):
             return self.use(connection, row), False
-        found = query(connection, USE_WITH_SERVER, row.values)
+        found = self._prepared.query(connection, USE_WITH_SERVER, row.values)
         if not found:
             return self._check_use(connection, [row] if self._has_unseen_row(connection, row) else []), False
         transaction, table, writer, started = texts(found[0])
