@@ -44,7 +44,7 @@ class Session(unittest.TestCase):
         self.numbers = self.busy.numbers(self.connect)
         self.now = 0.0
         self.entered: queue.Queue[Pending] = queue.Queue()
-        self.confirmations = self.busy._session._confirmations
+        self.confirmations = self.busy._session._requests.confirmations
         self.confirmations._now = lambda: self.now
         self.confirmations._enter = self.enter
         # The first document shows that the session is busy.
@@ -55,7 +55,7 @@ class Session(unittest.TestCase):
         return sqlite3.connect(self.file, check_same_thread=False)
 
     def enter(self, pending: Pending) -> None:
-        self.busy._session._enter(pending)
+        self.busy._session._requests.enter(pending)
         self.entered.put(pending)
 
     def post(self, name: str = "nf", connection: Any = None) -> str:

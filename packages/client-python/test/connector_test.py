@@ -123,7 +123,7 @@ class Outage(Case):
 
     def test_a_session_does_not_move_to_an_old_member(self) -> None:
         with tranca.connect(ADDRESSES, self.namespace) as client, self.with_members_of("0.5.0"):
-            client._session._post(client._session._drop, "the test has cut it")
+            client._session._post(client._session._binding.drop, "the test has cut it")
             with self.assertRaisesRegex(tranca.SessionLost, "upgrade the members first"):
                 client.owner("ana").lock("a")
 
@@ -136,7 +136,7 @@ class Outage(Case):
         with self.assertRaisesRegex(tranca.Refused, "timeout"):
             await connector.owner("bia").lock("a", wait_ms=2200)
         with self.without_cluster():
-            session._post(session._drop, "the test has cut it")
+            session._post(session._binding.drop, "the test has cut it")
             calls = [connector.owner("bia").lock("a"), connector.seat(PRODUCT, user="bia").acquire(HOUR_MS)]
             errors = await asyncio.gather(*calls, return_exceptions=True)
             self.assertEqual([error.code for error in errors], ["unreachable", "unreachable"])
@@ -329,7 +329,7 @@ class Seats(Case):
         receive = Session._on_message
 
         def refuse(session: Session, message: list[Any]) -> None:
-            pending = session._table.get(message[1]) if message[0] == OK else None
+            pending = session._requests.get(message[1]) if message[0] == OK else None
             opens = message[0] == OK and (session.number == 0 or (pending is not None and pending.operation == "session.begin"))
             if opens and message[1] != 0 and refusals:
                 refusals.pop()

@@ -17,6 +17,8 @@ if TYPE_CHECKING:
 
 # Room for the operation, the id and the acks.
 HEAD_SIZE_MAX = 262_144
+# The causes of a refusal after which the request is sent again, to another member if necessary.
+MOVED = ("notLeader", "noLeader", "draining", "uncertain")
 
 
 class Pending(Future):
