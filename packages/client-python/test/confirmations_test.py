@@ -15,9 +15,10 @@ from unittest import mock
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
 
 import tranca
-from tranca import _confirmations, _settler
+from tranca import _confirmations, _settle_limits
 from tranca._committed import committed_numbers
 from tranca._pending import Pending
+from tranca._settle_rounds import Rounds
 
 ADDRESSES = os.environ["TRANCA_ADDRESSES"]
 PATIENCE_S = 120
@@ -29,8 +30,8 @@ class Session(unittest.TestCase):
 
     def setUp(self) -> None:
         for patch in (
-            mock.patch.object(_settler.Settler, "open_numbers", return_value=[]),
-            mock.patch.object(_settler, "ANSWER_S", PATIENCE_S),
+            mock.patch.object(Rounds, "open_numbers", return_value=[]),
+            mock.patch.object(_settle_limits, "ANSWER_S", PATIENCE_S),
         ):
             patch.start()
             self.addCleanup(patch.stop)

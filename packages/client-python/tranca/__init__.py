@@ -11,6 +11,7 @@ Python 3.9 or newer, standard library only. Any number of threads may use one cl
 
 from ._blocks import DrawnNumbers
 from ._connector import Connector
+from ._drawn_number import DrawnNumber
 from ._held import Code, Grant, Number, Permits
 from ._identity import table_statements
 from ._lock import HeldLock, Lock
@@ -18,7 +19,6 @@ from ._lock_lease import LockLease
 from ._numbers import Numbers, Transaction
 from ._seat import Seat, SeatGrant, SeatInUse
 from ._sequence import Sequence
-from ._settler import DrawnNumber
 from ._task_lock import TaskLock
 from ._tls import tls
 from ._user_lease import LeaseHolder, UserLease

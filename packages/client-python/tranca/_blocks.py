@@ -11,7 +11,8 @@ from contextlib import suppress
 from typing import NamedTuple, overload
 
 from ._dbapi import Connection
-from ._settler import DrawnNumber, Settler
+from ._drawn_number import DrawnNumber
+from ._settler import Settler
 from ._table import Table, groups_of
 from .errors import TrancaError
 

@@ -20,10 +20,10 @@ from django.db import DEFAULT_DB_ALIAS, connections
 
 from ._blocks import DrawnNumbers
 from ._connector import BaseConnector
+from ._drawn_number import DrawnNumber
 from ._hooks import OpenNumbers
 from ._numbers import Numbers
 from ._sequence import Sequence
-from ._settler import DrawnNumber
 from ._source import PoolOpener
 from .check import check_database
 from .client import Client

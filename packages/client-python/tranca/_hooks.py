@@ -5,8 +5,10 @@ from __future__ import annotations
 from collections.abc import Callable
 
 from ._dbapi import Connection, driver_of
+from ._drawn_number import DrawnNumber
 from ._mistakes import rolling_back
-from ._settler import RETRY_S, DrawnNumber
+from ._settle_limits import RETRY_S
+from ._settle_reports import wait_for_answer
 from .errors import TrancaError
 
 
@@ -48,7 +50,7 @@ class OpenNumbers:
             connection, table = driver_of(number._drawn_in[0]), number._settler.table
             # No savepoint can come between `verify` and this COMMIT, so the table needs no second look.
             if table.has_committed(connection, number._row, number._is_kept):
-                number._settler.report(number, "used", may_ride=True)
+                number._settler.reports.report(number, "used", may_ride=True)
             number.settle_later(committed=True)
 
     def check_rollback(self, connection: Connection | None) -> None:
@@ -56,8 +58,8 @@ class OpenNumbers:
         numbers = [*self.kept, *self._undone]
         if connection is None or not numbers or not numbers[0]._settler.table.was_rollback_incomplete(connection):
             return
-        answers = [number._settler.report(number, None) for number in numbers if number.committed is None]
-        numbers[0]._settler.wait_for_answer(*answers)
+        answers = [number._settler.reports.report(number, None) for number in numbers if number.committed is None]
+        wait_for_answer(*answers)
 
     def settle(self, has_ended: bool, may_commit: bool = False, connection: Connection | None = None) -> None:
         """For all that `confirm` has not taken.
@@ -71,7 +73,7 @@ class OpenNumbers:
         try:
             if connection is not None:
                 for settler in {number._settler for number in numbers}:
-                    settler.return_now(connection, [number for number in numbers if number._settler is settler])
+                    settler.direct.return_now(connection, [number for number in numbers if number._settler is settler])
         finally:
             for number in numbers:
                 number._settler.settle_soon(number, 0.0 if has_ended else RETRY_S[0])

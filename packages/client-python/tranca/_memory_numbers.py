@@ -12,11 +12,11 @@ from typing import Any
 
 from ._blocks import DrawnNumbers
 from ._dbapi import Connection, autocommit, has_begun, is_autocommit
+from ._drawn_number import DrawnNumber
 from ._enclosing import KnownTransaction, enclosing, enter, must_hold_locks
 from ._mistakes import NotInTransaction, TransactionEnded, describe, nested_transaction
 from ._numbers import COUNT_MAX
 from ._sequence import Sequence, sequence_of
-from ._settler import DrawnNumber
 from ._source import Source
 from .errors import Refused, TrancaError
 from .owner import spec
@@ -31,10 +31,10 @@ def not_in_memory(what: str) -> TrancaError:
 
 
 class _NoSettler:
-    """The hooks of the frameworks call these methods of a number's settler and table."""
+    """The hooks of the frameworks call these methods of a number's settler and its parts."""
 
     def __init__(self) -> None:
-        self.table = self
+        self.table = self.direct = self
 
     def _nothing(self, *_: object) -> bool:
         return False

@@ -12,6 +12,7 @@ from weakref import WeakValueDictionary
 from ._blocks import DrawnNumbers, gather_aborted, members_of
 from ._caller import Caller
 from ._dbapi import Connection, autocommit, driver_of, has_begun, is_autocommit, is_known_idle
+from ._drawn_number import DrawnNumber
 from ._driver_errors import is_write_refused
 from ._enclosing import KnownTransaction, enclosing, enter, must_hold_locks
 from ._epoch import Epoch
@@ -20,7 +21,8 @@ from ._mistakes import NotInTransaction, TransactionEnded, describe, nested_tran
 from ._opening import Opening
 from ._sequence import Sequence, sequence_of
 from ._server import is_file
-from ._settler import DrawnNumber, Settler
+from ._settle_reports import wait_for_answer
+from ._settler import Settler
 from ._steps import Future
 from ._table import BLOCK_MAX, Row, Table
 from ._threads import log
@@ -100,7 +102,6 @@ class Numbers:
             tx.connection.execute("INSERT INTO invoice VALUES (?)", (number.text,))
         """
         answers: list[Future] = []
-        settler = self._settler
         try:
             with ExitStack() as stack:
                 attempt = self._enter(stack, connection)
@@ -121,7 +122,7 @@ class Numbers:
                     raise
                 self._settle(transaction, stack, answers)
         finally:
-            settler.wait_for_answer(*answers)
+            wait_for_answer(*answers)
 
     def draw(self, connection: Connection, sequence: Sequence | str, after: str | None = None, **options: Any) -> DrawnNumber:
         """Draws a number inside a transaction that the application or its framework has begun. Call `number.verify()` before
@@ -222,7 +223,7 @@ class Numbers:
         reported: list[DrawnNumber] = []
         for number in transaction._drawn:
             if number._row in attempt.committed:
-                answers.append(self._settler.report(number, "used", may_ride=not transaction._is_borrowed))
+                answers.append(self._settler.reports.report(number, "used", may_ride=not transaction._is_borrowed))
             elif number._drawn_in is not None:
                 may_return = True
             number._drawn_in = None
@@ -243,17 +244,17 @@ class Numbers:
                     if outcome == "aborted":
                         number._find_cause(connection)
                     if outcome == "aborted" and not number._is_uncommitted:
-                        self._settler.check_table(connection)
-                    answers.append(self._settler.report(number, outcome))
+                        self._settler.reports.check_table(connection)
+                    answers.append(self._settler.reports.report(number, outcome))
                     reported.append(number)
         except Exception as error:  # For the other numbers the settler tries again, and reports its error.
             refused = [number for number in transaction._drawn if number.committed is None and number._note_refusal(error)]
-            answers.extend(self._settler.report(number, "aborted") for number in refused)
+            answers.extend(self._settler.reports.report(number, "aborted") for number in refused)
         for number in transaction._drawn:
             if number._row in attempt.lost and number.committed is None and not number._is_lost:
-                answers.append(self._settler.report(number, None))
+                answers.append(self._settler.reports.report(number, None))
             elif number not in reported:
-                self._settler.announce(number)
+                self._settler.reports.announce(number)
                 number.settle_later()
 
     def _draw(
@@ -265,7 +266,7 @@ class Numbers:
         drawn: list[DrawnNumber],
     ) -> DrawnNumber:
         """`drawn` gets each number that must be settled, also if this call fails."""
-        self._settler.wait_for_returns(sequence)
+        self._settler.returns.wait(sequence)
         if after is not None:
             self._settle_after(sequence, after)
         for _ in range(SKIPS_MAX):
@@ -281,7 +282,7 @@ class Numbers:
                 transaction = use(number._row)
             except Exception as error:
                 if getattr(error, "code", "") == "wrongDatabase":
-                    self._settler.look_at_database()
+                    self._settler.batches.look_at_database()
                 if is_write_refused(error, self._table.dialect):
                     self._give_back([drawn.pop()])
                 raise
@@ -309,7 +310,7 @@ class Numbers:
         """`drawn` gets each block or number that must be settled, also if this call fails."""
         if isinstance(count, bool) or not isinstance(count, int) or not 0 <= count <= COUNT_MAX:
             raise TrancaError(*describe("badCount", repr(count)))
-        self._settler.wait_for_returns(sequence)
+        self._settler.returns.wait(sequence)
         size = BLOCK_MAX if self._table.dialect.use_many else 1
         blocks: dict[DrawnNumber, str] = {}
         left, skips = count, 0
@@ -336,7 +337,7 @@ class Numbers:
                 left, skips = left - len(rows), 0 if rows else skips + len(reserved)
         except BaseException as error:
             if getattr(error, "code", "") == "wrongDatabase":
-                self._settler.look_at_database()
+                self._settler.batches.look_at_database()
             # The application may swallow the error and commit. A transaction that takes no DELETE takes no COMMIT either.
             with suppress(Exception):
                 for block in blocks:
@@ -383,7 +384,7 @@ class Numbers:
 
     def _settle_after(self, sequence: Sequence, after: str) -> None:
         """The caller has the application's lock, so the holders of larger numbers have lost theirs. Their numbers come first."""
-        found = self._settler.open_numbers(prefix=sequence.name, reserved=True)
+        found = self._settler.rounds.open_numbers(prefix=sequence.name, reserved=True)
         numbers = [number for entry, number in found if sequence._includes(entry) and number.value > after]
         if is_file(self._table.dialect):
             # The caller's lock covers the whole file, so further attempts would fail as the first one.
@@ -398,11 +399,11 @@ class Numbers:
         """No table can decide about these numbers, and none has to: they have no rows, and the application never got them."""
         *companions, last = numbers
         last._companions, last._is_uncommitted, last._evidence = companions, True, "writeRefused"
-        self._settler.wait_for_answer(self._settler.report(last, "aborted"))
+        wait_for_answer(self._settler.reports.report(last, "aborted"))
 
     def _declare_gap(self, number: DrawnNumber, reason: str) -> None:
         number._is_uncommitted = True
-        self._settler.report(number, "aborted")
+        self._settler.reports.report(number, "aborted")
         try:
             self._session.request("sequence.gap", {**number._counter, "from": number.value, "to": number.value, "reason": reason})
         except Refused as error:

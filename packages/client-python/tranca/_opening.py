@@ -92,7 +92,7 @@ class Opening:
             self.settler = Settler(self._caller, table, self.source, check)
             # On SQLite, the round's writes would fail a caller that opens the table inside its transaction.
             if not is_file(table.dialect) and not cannot_wait():
-                self.settler.first_round.wait(FIRST_ROUND_S)
+                self.settler.rounds.first.wait(FIRST_ROUND_S)
             attempt.settle()
         except BaseException as error:  # The callers get it.
             attempt.settle(error=error)

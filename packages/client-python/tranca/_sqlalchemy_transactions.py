@@ -14,9 +14,9 @@ from sqlalchemy import event
 from sqlalchemy.engine import Engine
 from sqlalchemy.orm import Session
 
+from ._drawn_number import DrawnNumber
 from ._enclosing import KnownTransaction, enter, must_hold_locks
 from ._mistakes import lock_in_transaction, rolling_back
-from ._settler import DrawnNumber
 
 CURE = "with_for_update"
 

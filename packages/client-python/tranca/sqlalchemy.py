@@ -21,11 +21,11 @@ from sqlalchemy.engine import Connection
 
 from ._blocks import DrawnNumbers
 from ._connector import BaseConnector
+from ._drawn_number import DrawnNumber
 from ._hooks import OpenNumbers
 from ._mistakes import NotInTransaction
 from ._numbers import Numbers
 from ._sequence import Sequence
-from ._settler import DrawnNumber
 from ._sqlalchemy_transactions import check_locks, follow_transactions
 from .client import Client
 
