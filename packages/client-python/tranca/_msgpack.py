@@ -37,7 +37,16 @@ def _pack(out, value):
     elif isinstance(value, (list, tuple)):
         _pack_head(out, len(value), (0x90, 16), (None, 0xDC, 0xDD))
         for item in value:
-            _pack(out, item)
+            # Most fields of a request are absent, small numbers or short texts. They are packed here, which saves a call.
+            if item is None:
+                out.append(0xC0)
+            elif type(item) is str and len(item) < 32 and item.isascii():
+                out.append(0xA0 | len(item))
+                out += item.encode()
+            elif type(item) is int:
+                _pack_integer(out, item)
+            else:
+                _pack(out, item)
     elif isinstance(value, dict):
         _pack_head(out, len(value), (0x80, 16), (None, 0xDE, 0xDF))
         for key, item in value.items():
