@@ -17,14 +17,15 @@ T = TypeVar("T")
 
 
 def run_on_own_loop(work: Callable[[], T]) -> T:
-    """For a thread of the library. The application's loop may be busy or closed, so `work` must open its own connections."""
+    """Runs `work` in a new event loop, on a thread of the library. The application's loop may be busy or closed, so `work` must
+    open its own connections."""
     result: T = asyncio.run(greenlet_spawn(work))
     return result
 
 
 @contextmanager
 def waits_in_loop() -> Iterator[None]:
-    """For code that SQLAlchemy runs for a task: while the block waits for the cluster, other tasks go on."""
+    """Lets other tasks run while the block waits for the cluster. Use it in code that SQLAlchemy runs for a task."""
     own = getcurrent()
 
     def waiter(future: Future, seconds: float | None) -> bool:

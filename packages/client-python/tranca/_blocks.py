@@ -16,7 +16,8 @@ from ._settler import Settler
 from ._table import Table, groups_of
 from .errors import TrancaError
 
-# Fewer numbers are settled one by one. So a number that fails in each small transaction is still noticed.
+# The smallest count of rolled-back numbers that are settled as a block. Fewer are settled one by one, so that a number that fails
+# in each small transaction is still noticed.
 BLOCK_MIN = 10
 
 
@@ -30,7 +31,7 @@ class Entry(NamedTuple):
 
 
 class DrawnNumbers(Sequence[Entry]):
-    """The numbers of one call of `draw_many`, those that were returned first. The methods are those of `DrawnNumber`."""
+    """The numbers of one call of `draw_many`. Reissued numbers come first. The methods are those of `DrawnNumber`."""
 
     def __init__(self, settler: Settler, blocks: list[DrawnNumber]) -> None:
         self._settler = settler
@@ -61,7 +62,7 @@ class DrawnNumbers(Sequence[Entry]):
             try:
                 block.verify()
             except TrancaError as error:
-                # The others must stay in doubt too.
+                # Go on, because `verify` must also put the other blocks in doubt.
                 errors.append(error)
         if errors:
             raise errors[0]
@@ -82,7 +83,8 @@ def members_of(block: DrawnNumber) -> list[DrawnNumber]:
 
 
 def gather_aborted(table: Table, connection: Connection, numbers: list[DrawnNumber]) -> list[DrawnNumber]:
-    """After the end of a transaction: makes blocks of its single numbers whose rows the table lacks. Gives what is left to settle."""
+    """Joins the single numbers of an ended transaction into blocks, if the table lacks their rows. Returns the numbers and blocks
+    that must be settled."""
     undecided = [one for one in numbers if one._is_uncommitted and one.committed is None]
     # A block has one cause for all its numbers.
     singles = {one._row: one for one in undecided if not one._companions and not one._is_suspect()}

@@ -1,4 +1,4 @@
-"""What numbers need of the cluster. One session has it, and so has a connector with one session after another."""
+"""The interface through which numbers send requests. A session implements it, and so does a connector's series of sessions."""
 
 from __future__ import annotations
 
@@ -16,10 +16,10 @@ class Caller(Protocol):
     def with_namespace(self, operation: str, fields: dict[str, Any]) -> dict[str, Any]: ...
 
     def request(self, operation: str, fields: dict[str, Any]) -> Any:
-        """Waits for the result."""
+        """Sends a request, waits for its answer, and returns the result."""
 
     def send(self, operation: str, fields: dict[str, Any]) -> Future:
-        """A command that goes on without its caller."""
+        """Sends a command without waiting. Returns the future of its answer."""
 
     def confirm_soon(self, fields: dict[str, Any], release_follows: bool) -> Future | None:
         """Holds a `sequence.confirm` back for the next draw, or for the release of a lock. Returns None if the caller must send it."""

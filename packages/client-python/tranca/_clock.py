@@ -7,7 +7,7 @@ from typing import NamedTuple
 
 from ._real_time import time
 
-# No wait of the session lasts longer, because the timers of the system stand still during a sleep too.
+# The longest wait of the session's threads. The system's timers stand still during a sleep too, so the threads must look often.
 LOOK_S = 0.25
 JUMP_MIN_S = 1.0
 # On macOS, CLOCK_MONOTONIC counts the sleep. On Windows, `time.monotonic` does.
@@ -22,13 +22,14 @@ class Moment(NamedTuple):
     wall: float
 
     def jump(self) -> float:
-        """Seconds by which another clock has run ahead since then: the machine has slept, or its clock was set."""
+        """Returns the seconds by which another clock has run ahead of the monotonic one since this moment, or 0. That happens if
+        the machine has slept, or its clock was set."""
         # The monotonic clock is read last here and first in `moment`, so a pause between the readings is no jump.
         ahead = max(_boot_time() - self.boot, time.time() - self.wall) - (time.monotonic() - self.monotonic)
         return ahead if ahead > JUMP_MIN_S else 0.0
 
     def age(self) -> float:
-        """Seconds that may have passed."""
+        """Returns the seconds since this moment, including a possible sleep of the machine."""
         return time.monotonic() - self.monotonic + self.jump()
 
 

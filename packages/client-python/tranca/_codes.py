@@ -1,4 +1,5 @@
-"""The record codes that a session has reserved. The cluster does not count them, so only this says whether one is new."""
+"""The record codes that a session has reserved. The cluster does not count reservations of a code, so the client must know which
+ones are new."""
 
 from __future__ import annotations
 
@@ -13,7 +14,7 @@ class Codes:
         return code in self._by_owner.get(owner, ())
 
     def learn(self, operation: str, fields: dict[str, Any]) -> None:
-        """The cluster has done this request."""
+        """Records the effect of a request that the cluster has executed."""
         owner = fields.get("owner", "")
         if operation == "code.reserve":
             self._by_owner.setdefault(owner, set()).add(fields["code"])

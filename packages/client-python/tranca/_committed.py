@@ -1,4 +1,5 @@
-"""If cluster and database both go back in time, only the clients know how far the counters had come."""
+"""Remembers the committed numbers of this process. If cluster and database are both restored to older data, only the clients know
+how far the counters had come."""
 
 from __future__ import annotations
 
@@ -12,12 +13,13 @@ class CommittedNumbers:
     """For each counter, as the table names it, the largest number that this process knows to be committed."""
 
     def __init__(self) -> None:
-        # By database and counter. The one that was used longest ago comes first, and is forgotten first.
+        # The largest number by database and counter. The least recently used entry comes first, and is forgotten first.
         self._largest: dict[tuple[int, str], str] = {}
         self.renew_lock()
 
     def renew_lock(self) -> None:
-        """A child process could inherit a held lock. It is re-entrant because a finalizer may settle a number."""
+        """Makes a new lock, because a child process could inherit a held one. The lock is re-entrant because a finalizer may
+        settle a number."""
         self._lock = threading.RLock()
 
     def note(self, database: int, counter: str, value: str) -> None:
@@ -32,7 +34,7 @@ class CommittedNumbers:
         return {counter: value for (one, counter), value in largest.items() if one == database}
 
 
-# It belongs to the process, so that it outlives each session.
+# The record of the whole process, so that it outlives each session.
 committed_numbers = CommittedNumbers()
 if hasattr(os, "register_at_fork"):
     os.register_at_fork(after_in_child=committed_numbers.renew_lock)

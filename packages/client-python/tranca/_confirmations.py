@@ -1,4 +1,4 @@
-"""The confirmations of a busy session, for which no caller waits.
+"""Holds back the confirmations of committed numbers, so that they share a request or an entry of the log with later work.
 
 The next draw of their counter carries them, so a document costs one command. If this process dies first, the table
 `tranca_numbers` has the same facts. The session itself never sees the delay: its other commands leave after them, and its reads
@@ -24,7 +24,7 @@ WAIT_S = 0.1
 EXIT_S = 2.0
 OPEN_MAX = _contract.LIMITS["confirmationsMax"]
 
-# Those of all sessions of this process that have no answer yet.
+# The confirmations of all sessions of this process that have no answer yet.
 _unanswered: set[Pending] = set()
 if hasattr(os, "register_at_fork"):
     os.register_at_fork(after_in_child=_unanswered.clear)
@@ -38,26 +38,26 @@ def _wait_at_exit() -> None:
 
 
 class Confirmations:
-    """It belongs to the session's thread. Any thread may call `admit`."""
+    """The held-back confirmations of one session. Only the session's thread uses it, but any thread may call `admit`."""
 
     def __init__(self, enter: Callable[[Pending], None], now: Callable[[], float] = time.monotonic) -> None:
         """`enter` gives a request its place in the order of the session."""
         self._enter = enter
         self._now = now
         self._open: set[Pending] = set()
-        # Each with the time at which it leaves alone. The oldest comes first.
+        # The confirmations that wait, oldest first, each with the time at which it is sent alone.
         self._waiting: dict[Pending, float] = {}
-        # What each draw carries.
+        # For each draw, the confirmations that it carries.
         self._carried: dict[Pending, list[Pending]] = {}
-        # Each read with the confirmations that came before it.
+        # The reads that are held back, each with the earlier confirmations whose answers it waits for.
         self._reads: deque[tuple[Pending, list[Pending]]] = deque()
         self._committed_at = -math.inf
-        # The last draw came soon after a commit, so the next one is worth a wait.
+        # True if the last draw came soon after a commit. Another draw is then likely, so confirmations wait for it.
         self._is_busy = False
 
     @property
     def due(self) -> float:
-        """When `advance` has something to send."""
+        """The monotonic time at which `advance` has something to send."""
         return next(iter(self._waiting.values()), math.inf)
 
     def admit(self, fields: dict[str, Any], release_follows: bool = False) -> Pending | None:
@@ -81,14 +81,15 @@ class Confirmations:
         return confirmation
 
     def keeps(self, pending: Pending) -> bool:
-        """Each request of a caller comes here first. True: it is entered later."""
+        """Sees each request of a caller before the table of requests does. Returns True if it holds the request back, and enters
+        it later."""
         if pending in self._open:
             self._waiting[pending] = self._now() + WAIT_S
             return True
         if pending.operation == "sequence.reserve" and pending.fields.get("database") is not None:
             self._load(pending)
             return False
-        # Also those that are carried: their draw may be refused, and a second confirmation does no harm.
+        # Send the carried confirmations too, because their draw may be refused. A second confirmation does no harm.
         for carried in self._carried.values():
             self._send(carried)
         self._send(list(self._waiting))
@@ -98,7 +99,7 @@ class Confirmations:
         return bool(earlier)
 
     def advance(self) -> None:
-        """After the answers of a turn."""
+        """Sends the confirmations and reads that need not wait any longer. Call it after the answers of each turn."""
         now = self._now()
         for draw in [draw for draw in self._carried if draw.is_done]:
             self._land(draw, self._carried.pop(draw))
@@ -134,7 +135,8 @@ class Confirmations:
 
 
 def _is_same_counter(confirmation: dict[str, Any], draw: dict[str, Any]) -> bool:
-    """A draw without a period means the current one. If that is another one, it confirms too few, and each is sent alone."""
+    """Returns True if the draw may carry the confirmation. A draw without a period means the current one. If that differs from
+    the confirmation's period, the draw confirms too few numbers, and each is then sent alone."""
     had, asked = confirmation["scope"], draw.get("scope") or {}
     return bool(
         confirmation["name"] == draw.get("name")

@@ -28,13 +28,13 @@ from .client import Client
 from .errors import SessionLost
 from .owner import WAIT_FOREVER, Owner, full_names
 
-# A call that waits for a session looks this often whether the gateway grants licenses.
+# The interval at which a call that waits for a session checks whether the gateway grants licenses.
 LOOK_S = 0.05
 USER_BYTES_MAX = 200
 
 
 class BaseConnector(Block):
-    """What the blocking connector and that of `tranca.aio` share."""
+    """The calls that the blocking connector and the connector of `tranca.aio` share."""
 
     _runner: Runner
 
@@ -60,11 +60,12 @@ class BaseConnector(Block):
 
     @property
     def is_connected(self) -> bool:
-        """This process has an open session."""
+        """True if this process has an open session."""
         return self._link().sessions.is_connected
 
     def owner(self, name: str) -> Owner:
-        """A user or thread. Each of its calls uses the session of that moment, also after a fork."""
+        """Returns an owner, which stands for a user or thread. Each of its calls uses the connector's current session, also after
+        a fork."""
         return _ConnectorOwner(self, name)
 
     def lock(
@@ -167,7 +168,7 @@ class BaseConnector(Block):
             yield from link.close()
 
     def _listening(self) -> _Link:
-        """With `tranca.aio`, `on_lost` runs in the loop of the latest call."""
+        """Returns the link of this process. With `tranca.aio`, it also makes `on_lost` run in the event loop of this call."""
         link = self._link()
         if self._on_lost is not None and self._runner.is_async:
             link.sessions.on_lost = self._runner.listener(self._on_lost)
@@ -204,7 +205,8 @@ class BaseConnector(Block):
 
 
 class Connector(BaseConnector):
-    """Its owners and numbers stay valid through an outage. A lock or a license ends with the session that took it, and says so.
+    """The client for a server. Its owners and numbers stay valid through an outage. A lock or a license ends with the session
+    that took it, and reports that loss.
 
     It begins to connect at its first use in each process, so it may be created before a fork.
     """
@@ -212,7 +214,7 @@ class Connector(BaseConnector):
     _runner = BLOCKING
 
     def client(self) -> Client:
-        """The client of the moment, for example for `watch`. After a lost session it is a new one."""
+        """Returns the client of the current session, for example for `watch`. After a lost session it is a new one."""
         return BLOCKING.run(self._client())
 
     def close(self) -> None:
@@ -222,7 +224,8 @@ class Connector(BaseConnector):
 
 class _Process:
     def __init__(self) -> None:
-        # Nobody waits for the cluster under it. It is re-entrant because a finalizer may ask for the client.
+        # The lock that guards `link`. No thread may wait for the cluster while it holds the lock. The lock is re-entrant because
+        # a finalizer may ask for the client.
         self.lock = threading.RLock()
         self.link: _Link | None = None
         self.tables: dict[Any, Table] = {}
@@ -231,7 +234,7 @@ class _Process:
 
 
 class _Link:
-    """What a connector has in one process, from its first use until it is closed."""
+    """The sessions, databases and gateway of a connector in one process, from its first use until it is closed."""
 
     def __init__(self, sessions: Sessions, tables: dict[Any, Table], gateway: EmergencyGateway | None) -> None:
         self.sessions = sessions
@@ -262,7 +265,7 @@ class _Link:
             while steps:
                 yield from steps.pop(0)
         finally:
-            # If the caller leaves, the rest ends without it.
+            # If the caller is interrupted, start the remaining steps without waiting for them.
             for rest in steps:
                 next(rest, None)
 
@@ -280,7 +283,7 @@ class _ConnectorOwner(Owner):
         return (yield from self._connector._listening().with_granter(hold) if operation == "license.checkout" else hold(session))
 
     def _exit(self, has_failed: bool) -> Steps[None]:
-        """Without a session an owner holds nothing there, so a user can sign out during an outage."""
+        """Releases what the owner holds. It waits for no new session, so a user can sign out during an outage."""
         link = self._connector._process().link
         if link is not None and link.sessions.is_connected:
             yield from super()._exit(has_failed)

@@ -48,7 +48,7 @@ class Databases:
             self._tables[connect] = table
 
     def finish(self) -> Steps[None]:
-        """Before the session ends, the numbers that were handed to a settler get a moment."""
+        """Waits a moment for the numbers that were handed to a settler. Call it before the session ends."""
         until = time.monotonic() + FINISH_S
         for numbers in [] if cannot_wait() or self._caller.has_ended else list(self._numbers.values()):
             if numbers._opening.settler is not None:

@@ -32,7 +32,7 @@ Connect = Callable[[], Connection]
 
 
 def query(connection: Connection, sql: str, values: Values | None = None) -> list[tuple[Any, ...]]:
-    """The rows. A statement without a result gives an empty list. Each `:name` is bound to one of the values."""
+    """Runs a statement and returns its rows, or an empty list if it has no result. Each `:name` is bound to one of the values."""
     with closing(connection.cursor()) as cursor:
         _ask_for_tuples(cursor)
         _run(cursor, sql, values)
@@ -42,7 +42,7 @@ def query(connection: Connection, sql: str, values: Values | None = None) -> lis
 
 
 def execute(connection: Connection, sql: str, values: Values | None = None) -> int | None:
-    """How many rows have changed. None: the driver does not say."""
+    """Runs a statement. Returns how many rows it has changed, or None if the driver does not say."""
     with closing(connection.cursor()) as cursor:
         _run(cursor, sql, values)
         count = getattr(cursor, "rowcount", None)
@@ -76,7 +76,8 @@ def short_transaction(connection: Connection) -> Iterator[None]:
 
 
 def driver_of(connection: Any) -> Any:
-    """The driver's own connection inside one of Django or of SQLAlchemy's pool. Settings do not pass through those."""
+    """Returns the driver's own connection inside a connection of Django or of SQLAlchemy's pool. Those wrappers do not pass
+    settings on."""
     if hasattr(connection, "in_atomic_block"):
         connection.ensure_connection()
         return connection.connection
@@ -98,7 +99,8 @@ def is_bare(connection: object) -> bool:
 
 
 def is_autocommit(connection: Connection) -> bool:
-    """These are the names of sqlite3, psycopg, pyodbc, oracledb, pymssql, MySQL's drivers and Django."""
+    """Returns True if autocommit is on. It knows the attributes of sqlite3, psycopg, pyodbc, oracledb, pymssql, MySQL's drivers
+    and Django."""
     if hasattr(connection, "get_autocommit"):
         return bool(connection.get_autocommit())
     for name in ("autocommit", "autocommit_state"):
@@ -111,33 +113,37 @@ def has_begun(connection: Connection) -> bool:
     """Whether the driver knows of an open transaction. After an explicit BEGIN, autocommit does not apply."""
     connection = driver_of(connection)
     status = getattr(getattr(connection, "info", None), "transaction_status", 0)
-    # The lowest bit of MySQL's status flags.
+    # The lowest bit of MySQL's status flags shows an open transaction.
     flags = getattr(connection, "server_status", 0)
     return bool(status or getattr(connection, "in_transaction", False) or (isinstance(flags, int) and flags & 1))
 
 
 def is_known_idle(connection: Connection) -> bool:
-    """PostgreSQL says with each answer whether a transaction is open, and psycopg keeps that. Django's blocks may begin later."""
+    """Returns True if psycopg knows, without a statement, that no transaction is open. It is False for Django, whose blocks may
+    begin before the driver's transaction."""
     if hasattr(connection, "in_atomic_block"):
         return False
     return getattr(getattr(driver_of(connection), "info", None), "transaction_status", None) == 0
 
 
 def is_always_in_transaction(connection: Connection, engine: str) -> bool:
-    """These drivers begin the next transaction at once, so an open one says nothing about the application."""
+    """Returns True if the driver begins the next transaction at once. An open transaction then does not show that the application
+    has work in it."""
     if _is_sqlite(connection):
         return getattr(connection, "autocommit", None) is False
     return engine == "sqlserver" and not is_autocommit(connection)
 
 
 def has_transaction_blocks(connection: Connection) -> bool:
-    """In psycopg 3, `connection.transaction()` sets a savepoint only if a transaction has begun. Otherwise it commits."""
+    """Returns True for psycopg 3. Its `connection.transaction()` sets a savepoint only if a transaction has begun, and otherwise
+    commits."""
     return hasattr(driver_of(connection), "pgconn")
 
 
 @contextmanager
 def autocommit(connection: Connection, is_on: bool) -> Iterator[None]:
-    """Sets the mode for the block. The way back is taken only outside of a transaction, where it cannot commit one."""
+    """Turns autocommit on or off for the block. It rolls back before it restores the old mode, because that change could commit
+    an open transaction."""
     driver = driver_of(connection)
     if is_autocommit(driver) == is_on:
         yield
@@ -187,7 +193,7 @@ def _is_sqlite(connection: object) -> bool:
 
 
 def _ask_for_tuples(cursor: Any) -> None:
-    """A cursor of sqlite3 or psycopg 3 inherits the row factory of its connection."""
+    """Makes the cursor return tuples. A cursor of sqlite3 or psycopg 3 inherits the row factory of its connection."""
     if hasattr(cursor, "pgresult"):
         cursor.row_factory = lambda _: tuple
     elif getattr(cursor, "row_factory", None) is not None and _is_sqlite(getattr(cursor, "connection", None)):
@@ -204,7 +210,7 @@ def _run(cursor: Any, sql: str, values: Values | None) -> None:
 
 
 def _bound(cursor: object, sql: str, values: Values | None) -> tuple[Any, ...]:
-    """The arguments of `execute`."""
+    """Returns the arguments for the cursor's `execute`."""
     if values is None:
         return (sql,)
     kind: type = type(cursor)
@@ -225,7 +231,8 @@ def _translated(cursor: type, sql: str) -> tuple[str | None, str, list[str]]:
 
 
 def _paramstyle(cursor: type) -> str | None:
-    """That of the module that made the cursor, or one of its base classes. None: it is unknown."""
+    """Returns the `paramstyle` of the module that defines the cursor's class or one of its base classes. Returns None if it is
+    unknown."""
     for kind in cursor.__mro__:
         module = kind.__module__
         if kind.__name__ == "RawCursor":

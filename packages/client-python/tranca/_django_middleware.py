@@ -69,7 +69,8 @@ def seat_exempt(view: _View) -> _View:
 
 
 def _is_exempt(request: Any, view: Any) -> bool:
-    """A user who gets no seat must still be able to sign out, or to sign in as somebody else."""
+    """Returns True if the view needs no seat. A user who gets no seat must still be able to sign out, or to sign in as somebody
+    else."""
     # These views can be imported only after Django has loaded its applications.
     from django.contrib.auth.views import LoginView, LogoutView
 
@@ -89,7 +90,7 @@ def _seat_of(request: Any, user: Any) -> tuple[Seat, Duration] | None:
 
 
 def _end_seat(request: Any, user: Any, **_: object) -> None:
-    """The user is signed out even if the cluster does not answer."""
+    """Ends the seat at a sign-out. The user is signed out even if the cluster does not answer."""
     try:
         if user is not None and (found := _seat_of(request, user)) is not None:
             found[0].release()
@@ -98,7 +99,8 @@ def _end_seat(request: Any, user: Any, **_: object) -> None:
 
 
 def _open_databases() -> None:
-    """A first draw would open the table too, but inside its transaction, where SQLite and MySQL cannot use a new table."""
+    """Opens the table of numbers early. A first draw would open it too, but inside its transaction, where SQLite and MySQL cannot
+    use a new table."""
     for alias in setting().get("databases", [DEFAULT_DB_ALIAS]):
         try:
             open_numbers(connector(), alias)

@@ -58,7 +58,7 @@ def open_numbers(client: Client | BaseConnector, using: str = DEFAULT_DB_ALIAS) 
 
 
 def check(using: str = DEFAULT_DB_ALIAS) -> bool:
-    """`tranca.check.check_database` with Django's settings."""
+    """Runs `tranca.check.check_database` with Django's settings."""
     return _outside_event_loop(lambda: check_database(_opener(using)))
 
 
@@ -96,7 +96,8 @@ def _keep(connection: Any, numbers: list[DrawnNumber]) -> None:
 
 
 def _follow(connection: Any) -> OpenNumbers:
-    """Django has no hook before COMMIT and none after ROLLBACK, so this one connection gets other methods."""
+    """Replaces the methods that end a transaction on this connection. Django has no hook before COMMIT and none after
+    ROLLBACK."""
     numbers = OpenNumbers()
     counts: dict[str, int] = {}
     commit, rollback, close = connection.commit, connection.rollback, connection.close

@@ -61,6 +61,7 @@ def connector() -> Connector:
 
 @atexit.register
 def _close_connectors() -> None:
-    """Otherwise the session of each recycled worker and each command would stay until it expires."""
+    """Closes the connectors at exit. Otherwise the session of each recycled worker and each command would stay until it
+    expires."""
     for one in list(_connectors.values()):
         one.close()

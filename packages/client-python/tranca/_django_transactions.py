@@ -26,7 +26,7 @@ def guard_commits(check: Callable[[], None]) -> None:
 
 
 def _guard(connection: Any, check: Callable[[], None]) -> None:
-    """Django has no hook before COMMIT, so this one connection gets another method."""
+    """Replaces the method `commit` of this connection, because Django has no hook before COMMIT."""
     commit = connection.commit
 
     def checked_commit() -> None:

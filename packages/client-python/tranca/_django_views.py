@@ -24,7 +24,7 @@ from ._lock_lease import TTL_MS as LEASE_MIN_MS
 from ._user_lease import UserLease
 from .owner import list_of_names
 
-# A request that waits for a lock keeps its worker from all other requests.
+# The default wait for a lock. It is short, because a waiting request occupies a worker.
 WAIT = timedelta(seconds=3)
 LEASE_DURATION = timedelta(minutes=10)
 TOKEN_FIELD = "lease_token"

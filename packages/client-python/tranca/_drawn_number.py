@@ -21,7 +21,8 @@ from ._table import Row
 if TYPE_CHECKING:
     from ._settler import Settler
 
-# Why the holder knows that no COMMIT has succeeded. With that, a number returns also after its table has gone back in time.
+# The reason why the holder knows that no COMMIT has succeeded. With such evidence, a number returns to its sequence even if the
+# table was restored to older data.
 Evidence = Literal["notCommitted", "writeRefused"]
 
 
@@ -48,29 +49,30 @@ class DrawnNumber:
         self._is_lost = False
         # The blocks inside which the number was drawn. A framework may verify it in another context.
         self._enclosing = Enclosing([], [], [])
-        # `verify` has found that a COMMIT would store the row. None: the engine could not be asked.
+        # True if `verify` has found that a COMMIT would store the row. None if the engine could not be asked.
         self._is_kept: bool | None = False
-        # `verify` has found that a savepoint has undone the draw.
+        # True if `verify` has found that a savepoint has undone the draw.
         self._is_undone = False
-        # If the row is missing after a COMMIT, only an unchanged epoch proves that the database has not lost it.
+        # The server's epoch at the draw. If the row is missing after a COMMIT, only an unchanged epoch proves that the database
+        # has not lost it.
         self._epoch: Epoch | None = None
         # The connection of the draw, which `settle` may still be able to use.
         self._held: HeldConnection | None = None
-        # A read after the reported COMMIT has not found the row. That read may have come from a replica.
+        # True if a read after the reported COMMIT has not found the row. That read may have come from a replica.
         self._is_row_missing = False
         # Whether this number was rolled back so often that draws no longer wait for it. None: this rollback is not counted yet.
         self._keeps_failing: bool | None = None
-        # The caller says that COMMIT has succeeded, and this job looks for the row.
+        # The job that looks for the row. It is set when the caller reports that the COMMIT has succeeded.
         self._commit: Job | None = None
-        # This process holds the number, and knows that no COMMIT of it has succeeded.
+        # True if this process holds the number, and knows that no COMMIT of it has succeeded.
         self._is_uncommitted = False
         self._evidence: Evidence = "notCommitted"
         self._has_document: Callable[[Connection, DrawnNumber], bool] | None = None
         self._failure: Failure | None = None
         self._cause: Cause | None = None
-        # The cluster has heard that, although the table has not decided yet.
+        # True once the cluster was told that the number is uncommitted, although the table has not decided yet.
         self._is_announced = False
-        # Numbers that end as this one does: see `_blocks`.
+        # The other numbers of this number's block, which have the same outcome. See `_blocks`.
         self._companions: list[DrawnNumber] = []
 
     @property
@@ -88,7 +90,7 @@ class DrawnNumber:
         return not self._is_row_missing and (self._is_kept is not False or self._is_outermost)
 
     def verify(self) -> None:
-        """Call it just before COMMIT, unless a savepoint has undone the draw.
+        """Checks that the transaction may commit. Call it just before COMMIT, unless a savepoint has undone the draw.
 
         Raises `transactionLost` if the transaction of the draw has ended early, as that of a deadlock victim, and `notHolder` if
         an enclosing lock is lost: roll back.
@@ -125,7 +127,7 @@ class DrawnNumber:
         self._is_kept = True
 
     def settle(self, committed: bool | None = None) -> bool | None:
-        """Call it after COMMIT or ROLLBACK. It confirms the number or gives it back, and returns `committed`.
+        """Confirms the number or gives it back, and returns `committed`. Call it after COMMIT or ROLLBACK.
 
         The argument says whether the outermost COMMIT has succeeded, whatever savepoints did. With True, the number returns only
         if the table proves that its row was undone. With False, it returns even if the database may have lost a COMMIT.
@@ -143,7 +145,7 @@ class DrawnNumber:
         self._settler.settle_soon(self)
 
     def _note(self, committed: bool | None) -> None:
-        """Takes note of what the holder has seen. Nothing takes the report of a COMMIT back."""
+        """Records how the holder saw the transaction end. A later call cannot take the report of a COMMIT back."""
         if self._commit is not None or self.committed is not None or self._is_lost:
             return
         if committed is not None or self._is_undone:
@@ -152,7 +154,8 @@ class DrawnNumber:
             self._commit = Job(self)
 
     def _note_end(self, is_uncommitted: bool) -> None:
-        """Frameworks roll back while they handle the error that has ended the transaction, so that error can be seen here."""
+        """Records the end of the transaction, and the exception that is being handled. Frameworks roll back while they handle the
+        error that has ended the transaction."""
         self._is_uncommitted = is_uncommitted
         error = sys.exc_info()[1]
         if error is not None and not self._is_suspect():
@@ -162,7 +165,8 @@ class DrawnNumber:
         return self._failure is not None and self._failure.suspects(self.value, self._has_document is not None)
 
     def _find_cause(self, connection: Connection) -> None:
-        """Call it when the table has said `aborted`. It raises no error."""
+        """Finds out whether a stored document has caused the rollback. Call it when the table has said `aborted`. It raises no
+        error."""
         if self._has_document is not None and not self._companions:
             self._cause = ask(connection, partial(self._has_document, connection, self))
         if self._cause is None and self._failure is not None:
@@ -170,7 +174,8 @@ class DrawnNumber:
             self._cause = self._failure.cause(connection, self.text, self.value, [one.value for one in self._companions], scope)
 
     def _note_refusal(self, error: Exception) -> bool:
-        """After a failure of the table. True: the number returns without a tombstone, because the database takes no writes."""
+        """Takes an error of the table. Returns True if the number must return without a tombstone, because the database takes no
+        writes."""
         is_refused = self._is_uncommitted and is_write_refused(error, self._settler.table.dialect)
         if is_refused:
             self._evidence = "writeRefused"

@@ -28,7 +28,7 @@ def is_table_too_new(error: BaseException, dialect: Dialect) -> bool:
 
 
 def violation_of(error: BaseException, dialect: Dialect) -> str:
-    """What the database says about a violated unique key. Empty: the error is another one."""
+    """Returns the database's message about a violated unique key, or an empty text for any other error."""
     found = [one for one in _layers_of(error) if _has_code(one, dialect, "duplicateKey") or _DUPLICATE_KEY in _message_of(one)]
     return _ODBC_CODE.sub("", _message_of(found[-1])) if found else ""
 

@@ -10,7 +10,8 @@ Duration = Union[float, timedelta]
 
 
 def to_ms(duration: Duration) -> float:
-    """A negative `timedelta` is a time that is over, so it never becomes -1, the wait without end. Other values stay as they are."""
+    """Converts a `timedelta` to milliseconds, and leaves other values as they are. A negative `timedelta` is a time that is over,
+    so it never becomes -1, the wait without end."""
     return max(0, math.ceil(duration / timedelta(milliseconds=1))) if isinstance(duration, timedelta) else duration
 
 

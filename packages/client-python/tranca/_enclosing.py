@@ -26,7 +26,7 @@ DJANGO_CURE = (
 
 
 class Place(NamedTuple):
-    """Where code runs."""
+    """The process, thread and task in which code runs."""
 
     process: int
     thread: object
@@ -35,7 +35,7 @@ class Place(NamedTuple):
 
 class _Thread(threading.local):
     def __init__(self) -> None:
-        # The id of a thread would not do, because a later thread can get it again.
+        # An object that stands for this thread. A thread's id would not do, because a later thread can get it again.
         self.identity = object()
 
 
@@ -59,7 +59,7 @@ class KnownTransaction(NamedTuple):
 
 
 class Enclosing(NamedTuple):
-    """The innermost lock comes last."""
+    """The lock blocks and transactions around the running code. The innermost lock comes last."""
 
     locks: list[HeldLock]
     # The locks whose blocks the running thread and task has entered itself.
@@ -110,7 +110,7 @@ def must_be_outside(name: str) -> None:
 def must_hold_locks(earlier: Iterable[HeldLock] = ()) -> None:
     """Raises `notHolder` if the block of an enclosing lock, or of an `earlier` one, still runs without its lock."""
     for lock in [*earlier, *enclosing().locks]:
-        # In this order, a block that ends meanwhile fails nothing.
+        # Read `is_held` first, so that a block that ends between the two reads does not count as lost.
         if not lock.is_held and lock._is_open:
             raise lock_lost(lock.names[0], lock.loss_reason or "unknown")
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import NamedTuple
 
-# The epoch follows the four columns of the place.
+# The index of the epoch's column, which follows the four columns of the place.
 EPOCH_COLUMN = 4
 
 
@@ -22,7 +22,7 @@ class Epoch(NamedTuple):
     server: str
     clock_us: int
     rollbacks: str
-    # No savepoint can undo the row, so it commits if its transaction does.
+    # True if no savepoint can undo the row, so that it commits if its transaction does.
     is_outermost: bool
 
     def has_lost_nothing(self, now: IntactEpoch | None) -> bool:
@@ -31,6 +31,6 @@ class Epoch(NamedTuple):
 
 
 def epoch_of(columns: Sequence[str]) -> Epoch | None:
-    """`columns` is a row of `dialect.epoch`. None: the server has left a part out."""
+    """Parses a row of `dialect.epoch`. Returns None if the server has left a part out."""
     words = columns[EPOCH_COLUMN].split(" ")
     return Epoch(words[0], int(words[1]), words[2], words[3] == "1") if len(words) == 4 else None

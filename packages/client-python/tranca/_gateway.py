@@ -28,7 +28,7 @@ RENEW_S = 10.0
 # While the cluster is away, the gateway is asked this often whether its emergency has begun.
 LOOK_S = 0.5
 ANSWER_S = 2.0
-# A command without an answer is sent this often, always with the same key.
+# How many times a command without an answer is sent, always with the same key.
 ATTEMPTS = 3
 ANSWER_SIZE_MAX = 1_048_576
 CHECK_SIZE_MAX = 1_000
@@ -53,7 +53,7 @@ class Endpoint:
         self._dialing = dialing
 
     def call(self, method: str, path: str, body: Fields | None, headers: dict[str, str]) -> tuple[Fields, bool]:
-        """Gives the answer, and whether the gateway works without the cluster."""
+        """Sends a request. Returns the answer, and whether the gateway works without the cluster."""
         tls, token = self._dialing.tls, self._dialing.token
         context = None if tls is None else current_context(tls)[0]
         connection = (
@@ -88,7 +88,7 @@ class GatewaySession:
     def __init__(self, endpoint: Endpoint, name: str) -> None:
         self._endpoint = endpoint
         self.name = name
-        # It has ended here with licenses, which the cluster may still count.
+        # True if the client has ended the session with licenses, which the cluster may still count.
         self.is_abandoned = False
         self._ended = Future()
         self._heard = time.monotonic()
@@ -116,7 +116,7 @@ class GatewaySession:
         on_done: Callable[[], None] | None = None,
         holding: Holding | None = None,
     ) -> Steps[Fields]:
-        """The command runs on a thread of its own, and goes on if its caller leaves."""
+        """Runs a command on a separate thread, where it goes on if its caller is interrupted."""
         answer = Future()
         call_back(self._run, operation, fields, holding, answer)
         try:
@@ -213,14 +213,14 @@ class GatewaySession:
 
 
 class EmergencyGateway:
-    """Keeps a session at the gateway, on a thread of its own."""
+    """Keeps a session at the gateway alive, on a separate thread."""
 
     def __init__(self, endpoint: Endpoint, terms: Fields, is_connected: Callable[[], bool], unended: Callable[[], LostSession | None]) -> None:
         """`terms`: `namespace`, `client` and `type` of the session. `unended` gives the connector's lost session at the cluster."""
         self.session: GatewaySession | None = None
-        # The gateway has said last that it works without the cluster.
+        # True if the gateway's last answer said that it works without the cluster.
         self.is_active = False
-        # Why it was not of use the last time.
+        # The reason why the gateway could not grant licenses the last time.
         self.problem = "no answer yet"
         self.url = endpoint.url
         self._endpoint = endpoint
@@ -237,7 +237,8 @@ class EmergencyGateway:
 
     @property
     def grants_licenses(self) -> bool:
-        """It must know of the lost session first. Otherwise that one would keep the units when the cluster is back."""
+        """True if licenses may be taken from the gateway now. The gateway must first know of the lost session, which would
+        otherwise keep its units when the cluster is back."""
         return self.is_active and self._unended() in (None, self._reported)
 
     def close(self) -> Steps[None]:
@@ -254,7 +255,7 @@ class EmergencyGateway:
             yield done, 2 * ANSWER_S
 
     def end_abandoned(self, session: Any) -> Steps[None]:
-        """The session at the cluster frees the licenses of a lost session at the gateway: the gateway may be down."""
+        """Frees the licenses of a lost gateway session. The request goes to the cluster, because the gateway may be down."""
         for lost in {self._abandoned, self.session}:
             if lost is None or not lost.is_abandoned:
                 continue
@@ -294,7 +295,7 @@ class EmergencyGateway:
                 return
 
     def _renew(self) -> bool:
-        """False: it has failed."""
+        """Renews the session at the gateway. Returns False if that has failed."""
         try:
             if self.session is None or self.session.has_ended:
                 self.session = self._open()

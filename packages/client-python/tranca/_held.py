@@ -16,7 +16,7 @@ from ._threads import call_back
 from .errors import Closed, Refused
 
 Fields = dict[str, Any]
-# The cluster says with these that it has taken something away.
+# The causes with which the cluster says that it has taken a grant away.
 _GONE = ("notHolder", "unknownGrant", "reservationLost")
 
 
@@ -24,12 +24,13 @@ class Losable:
     """Reports the loss of something that the cluster has granted."""
 
     _runner: Runner
-    # Its result is the reason for the loss, or None if the program has given it back.
+    # The future of the end. Its result is the reason for the loss, or None if the program has given the grant back.
     _ended: Future
 
     @property
     def loss_reason(self) -> str | None:
-        """None, or `forced`, `idle`, `excluded`, `expired`, `ownerReleased`, `sessionLost`, `closed` or `unknown`."""
+        """The reason for the loss: `forced`, `idle`, `excluded`, `expired`, `ownerReleased`, `sessionLost`, `closed` or
+        `unknown`. None if there is no loss."""
         self._note_loss()
         reason: str | None = self._ended.result
         return reason
@@ -46,13 +47,13 @@ class Losable:
 
     @call
     def wait_lost(self, timeout: float | timedelta | None = None) -> Steps[bool]:
-        """True: it is lost. False: it was given back, or `timeout` seconds are over."""
+        """Waits for the loss, and then returns True. Returns False if the grant was given back, or `timeout` seconds are over."""
         yield self._ended, timeout.total_seconds() if isinstance(timeout, timedelta) else timeout
         return self.loss_reason is not None
 
 
 class Possession(Losable, Block):
-    """What all of them have in common."""
+    """The base class of locks, permits, codes, license units and reserved numbers."""
 
     def __init__(self, session: Session, runner: Runner, holding: Holding, fields: Fields) -> None:
         self._session = session
@@ -63,7 +64,7 @@ class Possession(Losable, Block):
 
     @property
     def is_held(self) -> bool:
-        """It was neither given back nor lost, and the session is guaranteed at this moment."""
+        """True if the grant was neither given back nor lost, and the session is guaranteed at this moment."""
         return not self._holding.end.is_done and self._holding.seconds_left() > 0 and self._session.remaining > 0
 
     def _note_loss(self) -> None:
@@ -207,7 +208,7 @@ class Grant(Held):
 
     @call
     def renew(self) -> Steps[None]:
-        """It is still in use: its idle time begins again."""
+        """Tells the cluster that the license is still in use, so that its idle time begins again."""
         return self._use("license.renew")
 
 
@@ -238,12 +239,12 @@ class Number(Possession):
 
     @property
     def has_departed(self) -> bool:
-        """The cluster has recorded `depart`."""
+        """True if the cluster has recorded `depart`."""
         return self._has_departed
 
     @call
     def confirm(self) -> Steps[None]:
-        """It is used for good: after the COMMIT of whatever carries it."""
+        """Marks the number as permanently used. Call it after the COMMIT of its document."""
         yield from self._end("sequence.confirm", self._on_settled)
 
     @call
@@ -254,12 +255,13 @@ class Number(Possession):
 
     @property
     def is_settled(self) -> bool:
-        """Confirmed or rolled back by this program."""
+        """True if this program has confirmed the number or rolled it back."""
         return self._is_settled
 
     @call
     def rollback(self, evidence: str | None = None) -> Steps[None]:
-        """It was not used. After `depart`, `evidence` says what proves it, such as the answer of the tax authority."""
+        """Gives an unused number back. After `depart`, `evidence` must prove that it is unused, such as the answer of the tax
+        authority."""
         yield from self._end("sequence.rollback", self._on_settled, evidence=evidence)
 
     def _exit(self, has_failed: bool) -> Steps[None]:

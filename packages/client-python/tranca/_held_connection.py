@@ -14,17 +14,17 @@ from ._table import Row, Table
 
 class HeldConnection:
     def __init__(self, connection: Any, pool: Any) -> None:
-        """Make it during the draw. `pool` is what `Client.numbers` got."""
+        """Create the object during the draw. `pool` is the argument of `Client.numbers`."""
         self._connection = connection
         self._pool = pool
         self._key = self._key_in_pool()
 
     def _key_in_pool(self) -> object:
-        """A pool of psycopg2 gives a connection a new key each time that it is taken."""
+        """Returns the connection's key in a pool of psycopg2, which gives it a new key each time that it is taken."""
         return getattr(self._pool, "_rused", {}).get(id(self._connection))
 
     def is_pool_exhausted(self) -> bool:
-        """Only for psycopg's pool, whose connections `take` cannot give."""
+        """Returns True if a pool of psycopg 3 has no free connection. `take` cannot return the connections of such a pool."""
         return hasattr(self._pool, "get_stats") and self._pool.get_stats().get("pool_available") == 0
 
     def take(self) -> Connection | None:
@@ -35,14 +35,14 @@ class HeldConnection:
             connection.validate_thread_sharing()
             driver = None if connection.in_atomic_block else connection.connection
         elif hasattr(connection, "dbapi_connection"):
-            # SQLAlchemy's object does the same.
+            # SQLAlchemy's wrapper also drops the driver's connection when it is closed.
             driver = connection.dbapi_connection
         else:
             driver = connection if self._key is not None and self._key == self._key_in_pool() else None
         return None if driver is None or has_begun(driver) else driver
 
     def present_of(self, table: Table, rows: list[Row]) -> list[Row] | None:
-        """Those of the rows that the table has. None: this connection cannot be asked."""
+        """Returns those of the rows that the table has, or None if this connection cannot be asked."""
         if hasattr(self._connection, "pgconn") and not hasattr(self._connection, "dbapi_connection"):
             return self._ask_psycopg(table, rows)
         connection = self.take()
@@ -51,7 +51,8 @@ class HeldConnection:
         return table.committed_of(connection, rows)
 
     def _ask_psycopg(self, table: Table, rows: list[Row]) -> list[Row] | None:
-        """Its pool does not show who has a connection. But under its lock, a read outside a transaction disturbs no user."""
+        """Reads the rows on a connection of psycopg 3, whose pool does not show who has it. Under the connection's lock, a read
+        outside a transaction disturbs no user."""
         connection = self._connection
         if not connection.lock.acquire(blocking=False):
             return None

@@ -27,11 +27,11 @@ class Holding:
         self.end = Future()
         self.keys: dict[Key, None] = {}
         self.token: int | None = None
-        # A lock whose holder is one call. Its owner may have several of them on one shared name.
+        # True for a lock whose holder is one call. Its owner may have several such locks on one shared name.
         self.is_of_call = False
-        # A lock that the cluster takes for a block, although no `with` has entered it.
+        # True for a lock that the cluster takes for a block, although no `with` has entered it.
         self.is_handle = False
-        # When a reservation was asked for, and its seconds.
+        # For a reserved number: when it was requested, and for how many seconds it is valid.
         self.lifetime: tuple[Moment, float] | None = None
 
     def seconds_left(self) -> float:
@@ -99,7 +99,7 @@ class Holdings:
             holding.end.settle(reason)
 
     def expire(self) -> tuple[list[Holding], float]:
-        """The reservations whose time is over, for `remove`, and the seconds until the next one."""
+        """Ends the reservations whose time is over. Returns them for `remove`, and the seconds until the next one ends."""
         left = {holding: holding.seconds_left() for holding in self._expiring.copy()}
         expired = [holding for holding, seconds in left.items() if seconds <= 0]
         for holding in expired:
@@ -110,7 +110,7 @@ class Holdings:
         self._unchecked.update(((key, holding), None) for key in keys for holding in self.of(key))
 
     def doubt_all(self) -> None:
-        """The cluster does not repeat the events that a broken connection has lost."""
+        """Marks all holdings for a check, because the cluster does not repeat the events that a broken connection has lost."""
         self.changes += 1
         for keys in self._by_owner.values():
             self.doubt(keys)
@@ -155,7 +155,7 @@ def entries_of(question: Question) -> list[dict[str, Any]]:
 
 
 def _granted(operation: str, fields: dict[str, Any], result: dict[str, Any]) -> list[tuple[Key, bool]]:
-    """The keys of a grant. True: the owner had nothing of that key before."""
+    """Returns the keys of a grant, each with True if the owner held nothing under that key before."""
     owner = fields["owner"]
     if operation == "lock.acquire":
         counts = result.get("counts", ())

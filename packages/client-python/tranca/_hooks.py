@@ -20,7 +20,7 @@ class OpenNumbers:
         self._undone: list[DrawnNumber] = []
 
     def undo(self, count: int) -> None:
-        """A savepoint was rolled back. The transaction had this many numbers when it was set.
+        """Notes that a savepoint was rolled back. The transaction had `count` numbers when the savepoint was set.
 
         On an engine without ids of transactions, `verify` could take such a number for one of a lost transaction.
         """
@@ -30,7 +30,8 @@ class OpenNumbers:
         del self.kept[count:]
 
     def verify(self, roll_back: Callable[[], object]) -> None:
-        """It rolls back by itself: a framework that does not expect the error may commit when it turns autocommit on again."""
+        """Verifies all numbers before the COMMIT. After an error it rolls back by itself, because a framework that does not
+        expect the error may commit when it turns autocommit on again."""
         errors = []
         for number in self.kept:
             try:
@@ -42,7 +43,7 @@ class OpenNumbers:
                 raise errors[0]
 
     def confirm(self) -> None:
-        """The COMMIT has succeeded, and its connection is still taken."""
+        """Confirms the numbers after a successful COMMIT. The application must still hold the connection."""
         numbers, self.kept = self.kept, []
         for number in numbers:
             if number._drawn_in is None:
@@ -62,7 +63,7 @@ class OpenNumbers:
         wait_for_answer(*answers)
 
     def settle(self, has_ended: bool, may_commit: bool = False, connection: Connection | None = None) -> None:
-        """For all that `confirm` has not taken.
+        """Settles all numbers that `confirm` has not taken.
 
         `may_commit`: the hook does not see how the transaction ends.
         `connection`: the driver's, if its COMMIT or ROLLBACK has succeeded. The numbers then return before the next draw.

@@ -25,13 +25,13 @@ class State(NamedTuple):
     place: tuple[str, ...]
     # The id of the transaction, or `none`, `open` or `unknown`.
     transaction: str
-    # None: the engine cannot say.
+    # True if a transaction is open. None if the engine cannot say.
     is_inside: bool | None
 
 
 @dataclass(frozen=True)
 class Identity:
-    # 0: the table has no id.
+    # The id of the database, or 0 if the table has none.
     database: int
     # The values that each part of the place may have.
     places: dict[str, set[str]]
@@ -65,7 +65,8 @@ def state_of(connection: Connection, dialect: Dialect, known: Sequence[str] | No
 
 
 def must_be_idle(connection: Connection, dialect: Dialect) -> State:
-    """Before the library commits or rolls back on a connection: the application has no work in it."""
+    """Raises an error if the application has an open transaction on the connection. Call it before the library commits or rolls
+    back there."""
     _must_not_be_atomic(connection)
     state = state_of(connection, dialect)
     if state.is_inside and not is_always_in_transaction(connection, dialect.name):
@@ -127,7 +128,8 @@ def _is_inside(connection: Connection, dialect: Dialect) -> bool | None:
 
 
 def _detect(connection: Connection) -> Dialect:
-    """It neither commits nor rolls back: the connection may still turn out to be the application's."""
+    """Finds the connection's dialect. It neither commits nor rolls back, because the connection may still turn out to be the
+    application's."""
     for dialect in DIALECTS[:-1]:
         try:
             if int(query(connection, dialect.detect)[0][0]) == 1:
@@ -143,7 +145,7 @@ def _read(connection: Connection, dialect: Dialect) -> Identity:
 
 
 def read_identity(connection: Connection, dialect: Dialect) -> Identity:
-    """It neither commits nor rolls back."""
+    """Reads the database's id and recorded places from the table. It neither commits nor rolls back."""
     rows = query(connection, dialect.read_identity)
     keys = [texts(row[:2]) for row in rows]
     places = {part: {value for counter, value in keys if counter == f"#{part}"} for part in PARTS}

@@ -38,7 +38,7 @@ class HeldLock(Losable):
 
     @property
     def is_held(self) -> bool:
-        """The lock was neither released nor lost, and the session is guaranteed at this moment."""
+        """True if the lock was neither released nor lost, and the session is guaranteed at this moment."""
         return not self._ended.is_done and all(grant.is_held for grant in self._grants)
 
     def _note_loss(self) -> None:

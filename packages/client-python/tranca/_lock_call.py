@@ -25,7 +25,7 @@ TOKENS_MAX = 64
 LISTED_HANDLES_MAX = 16
 
 _L = TypeVar("_L", bound=HeldLock)
-# The default of `within`. None has a meaning of its own.
+# The default of `within`. It cannot be None, because `within=None` means that the call is inside no lock.
 INHERITED: Any = object()
 
 
@@ -38,10 +38,10 @@ class LockCall:
     priority: int
     within: HeldLock | None
     guards_rows: bool
-    # None for a blocking `Owner.lock`, which cannot see whether `with` follows.
+    # True if `with` enters the lock. None for a blocking `Owner.lock`, which cannot see whether `with` follows.
     is_block: bool | None
     is_reentrant: bool = False
-    # The owner serves only this call.
+    # True if the owner serves only this call.
     is_single_use: bool = False
     # The field `lease` of a save. Only the cluster can check it, so such a call borrows no name.
     lease: dict[str, Any] | None = None
@@ -109,7 +109,8 @@ class LockCall:
         return self.is_block is not False and is_same_user and self.owner._session is outer.owner._session
 
     def _upgrades(self, grant: LockGrant) -> bool:
-        """The cluster can make a shared lock exclusive if both calls of one owner are re-entrant."""
+        """Returns True if this call asks the cluster to make the shared `grant` exclusive. That needs two re-entrant calls of one
+        owner."""
         is_same_holder = self.is_reentrant and not grant._holding.is_of_call and grant._fields["owner"] == self.owner.name
         return is_same_holder and self.mode == "exclusive" and not grant.is_exclusive
 

@@ -28,7 +28,8 @@ KEY_SIZE = 16
 TTL_MS = 2_000
 DURATION_MAX_MS = 86_400_000
 HEARTBEAT_S = 0.5
-# The session may end between two steps, for example in a change of leader. A call that does not wait begins anew so often.
+# The number of attempts of a call that does not wait. The lease's session may end between two steps, for example in a change of
+# leader.
 TRIES_MAX = 3
 
 
@@ -127,7 +128,7 @@ class LockLease:
                     raise
 
     def _prolong(self, session: Fields, terms: dict[str, Any]) -> Steps[int]:
-        """Gives the token."""
+        """Sets the duration of the lease, and returns its token."""
         try:
             return int((yield from self._ask(session, "lock.lease", terms))["token"])
         except Refused as refusal:
@@ -144,7 +145,8 @@ class LockLease:
         return {"session": (yield from carrier.ask("session.begin", terms))["session"], "key": session_key}
 
     def _ask(self, session: Fields, operation: str, fields: dict[str, Any]) -> Steps[Any]:
-        """A request keeps its place in a queue only while its session gives signs of life."""
+        """Runs a command in the lease's session. A lock request keeps its place in a queue only while that session is renewed, so
+        this renews it."""
         carrier = yield from self._live()
         carrier.must_not_be_down("session.call")
         answer = self._send(carrier, session, Pending(operation, fields))

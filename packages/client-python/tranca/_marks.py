@@ -10,7 +10,8 @@ from ._line import Line, frame
 
 CLUSTERS_MAX = 64
 
-# It has no lock, because a child process could inherit a held one. Each step below is atomic.
+# The mark for each set of addresses. No lock guards it, because a child process could inherit a held one. Each access below is
+# atomic.
 _marks: "dict[frozenset[str], bytes]" = {}
 
 
@@ -21,7 +22,7 @@ def keep_mark(addresses: "Iterable[str]", mark: bytes) -> None:
 
 
 def show_mark(addresses: "Iterable[str]", line: Line) -> None:
-    """Nobody waits for the answer, so the request needs no number of its own."""
+    """Sends the cluster's last mark to a member. Nobody waits for the answer, so the request has the id 0."""
     mark = _marks.get(frozenset(addresses))
     if mark is not None:
         operation = _contract.OPERATIONS["mark.show"]

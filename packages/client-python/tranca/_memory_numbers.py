@@ -46,7 +46,7 @@ _NO_SETTLER: Any = _NoSettler()
 
 
 class _Number(DrawnNumber):
-    """Its holder's report settles it at once."""
+    """A drawn number that its holder's report settles at once."""
 
     _give_back: Callable[[], None]
 

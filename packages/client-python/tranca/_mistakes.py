@@ -17,7 +17,7 @@ def describe(name: str, detail: str = "") -> tuple[str, str]:
 
 
 class NotInTransaction(TrancaError, ValueError):
-    """Programs also catch it as a ValueError."""
+    """The error `notInTransaction`. Programs can also catch it as a ValueError."""
 
     def __init__(self, problem: str = "autocommit is on and no transaction has begun") -> None:
         code, message = describe("notInTransaction")
@@ -25,7 +25,7 @@ class NotInTransaction(TrancaError, ValueError):
 
 
 class TransactionEnded(TrancaError, ValueError):
-    """Programs also catch it as a ValueError."""
+    """The error for a call after the end of its transaction. Programs can also catch it as a ValueError."""
 
     def __init__(self, what: str) -> None:
         super().__init__(*describe("transactionEnded", what))

@@ -30,7 +30,7 @@ from ._transaction import Attempt
 from .errors import Refused, TrancaError
 from .owner import spec
 
-# After this time the number is in doubt. That does no harm to a transaction that has it and is still running.
+# The time after which a reserved number is in doubt. That does no harm to a transaction that has the number and is still running.
 RESERVATION_TTL_MS = 10_000
 # Each further number of one call adds this, for the time that its document takes.
 TTL_EACH_MS = 10
@@ -42,7 +42,7 @@ _inside: dict[int, tuple[int, int]] = {}
 
 
 class Transaction:
-    """What the block of `Numbers.transaction` gets."""
+    """The value that `with numbers.transaction() as tx` binds."""
 
     def __init__(self, numbers: Numbers, attempt: Attempt, is_borrowed: bool) -> None:
         self._numbers = numbers
@@ -53,7 +53,7 @@ class Transaction:
 
     @property
     def connection(self) -> Any:
-        """The driver's own connection. One of the pool serves another caller after the block."""
+        """The driver's own connection. If it comes from the pool, it serves another caller after the block."""
         if not self._is_open and not self._is_borrowed:
             raise TransactionEnded("connection")
         return self._attempt.connection
@@ -65,7 +65,7 @@ class Transaction:
         return self._numbers._draw(self.connection, self._attempt.use, sequence_of(sequence, options), after, self._drawn)
 
     def draw_many(self, sequence: Sequence | str, count: int, **options: Any) -> DrawnNumbers:
-        """Up to 10,000 numbers: all or none."""
+        """Draws up to 10,000 numbers: all or none."""
         if not self._is_open:
             raise TransactionEnded("draw")
         return self._numbers._draw_many(self.connection, self._attempt.use_many, sequence_of(sequence, options), count, self._drawn)
@@ -83,7 +83,7 @@ class Numbers:
 
     @property
     def _settler(self) -> Settler:
-        """Raises `database` if the database has not answered since `numbers()`."""
+        """The settler of the open table. Raises `database` if the database has not answered since `numbers()`."""
         return self._opening.settler or self._opening.finish()
 
     @property
@@ -188,7 +188,7 @@ class Numbers:
     def _enter(self, stack: ExitStack, connection: Connection | None) -> Attempt:
         me, is_borrowed = (threading.get_ident(), self._table.database), connection is not None
         if connection is None:
-            # It would wait for a second connection while it holds one.
+            # A nested transaction would wait for a second connection while its thread holds one.
             if me in _inside.copy().values():
                 raise nested_transaction()
             connection = stack.enter_context(self._source.lease())
@@ -208,7 +208,8 @@ class Numbers:
         return Attempt(self._table, connection, is_borrowed)
 
     def _has_open_draw(self, connection: Connection, key: int) -> bool:
-        """A COMMIT would then store that number before its document."""
+        """Returns True if the connection's open transaction has a number from `draw`. A COMMIT would store that number before its
+        document."""
         number = self._latest.get(key)
         drawn_in = None if number is None else number._drawn_in
         if drawn_in is None:
@@ -217,7 +218,7 @@ class Numbers:
         return bool(state.is_inside) and state.transaction == drawn_in[1]
 
     def _settle(self, transaction: Transaction, stack: ExitStack, answers: list[Future]) -> None:
-        """It never has two connections at a time."""
+        """Settles the numbers of an ended transaction. It never holds two connections at a time."""
         attempt, connection = transaction._attempt, transaction._attempt.connection
         may_return = False
         reported: list[DrawnNumber] = []
@@ -265,7 +266,8 @@ class Numbers:
         after: str | None,
         drawn: list[DrawnNumber],
     ) -> DrawnNumber:
-        """`drawn` gets each number that must be settled, also if this call fails."""
+        """Reserves a number and writes its row with `use`. `drawn` gets each number that must be settled, also if this call
+        fails."""
         self._settler.returns.wait(sequence)
         if after is not None:
             self._settle_after(sequence, after)
@@ -287,12 +289,13 @@ class Numbers:
                     self._give_back([drawn.pop()])
                 raise
             if transaction is None:
-                # Emergency mode, or the cluster before a restore, has used it. Or this process slept and was shut out.
+                # Skip the number. Emergency mode, or the cluster before a restore, has used it. Or this process slept, and a
+                # tombstone has shut it out.
                 continue
             if not is_late:
                 number._drawn_in = (connection, transaction)
                 return number
-            # The insert has shown that no document has it.
+            # The insert has shown that no document has the number, so it can become a gap.
             self._table.delete_row(connection, number._row)
             drawn.pop()
             self._declare_gap(number, f"outOfOrderAfter: {after}")
@@ -307,7 +310,8 @@ class Numbers:
         count: int,
         drawn: list[DrawnNumber],
     ) -> DrawnNumbers:
-        """`drawn` gets each block or number that must be settled, also if this call fails."""
+        """Reserves `count` numbers and writes their rows with `use`. `drawn` gets each block or number that must be settled, also
+        if this call fails."""
         if isinstance(count, bool) or not isinstance(count, int) or not 0 <= count <= COUNT_MAX:
             raise TrancaError(*describe("badCount", repr(count)))
         self._settler.returns.wait(sequence)
@@ -326,7 +330,7 @@ class Numbers:
                         *companions, last = [reserved.pop(row) for row in rows]
                         last._companions, blocks[last] = companions, transaction
                         drawn.append(last)
-                        # Midnight does not divide the numbers of one call.
+                        # Keep the period of the first block, so that midnight does not divide the numbers of one call.
                         sequence = replace(sequence, period=last._counter["scope"]["period"] or None)
                 except Exception as error:
                     if is_write_refused(error, self._table.dialect):
@@ -348,7 +352,7 @@ class Numbers:
         return DrawnNumbers(self._settler, list(blocks))
 
     def _reserve(self, sequence: Sequence, after: str | None, count: int = 1, ttl_ms: int = RESERVATION_TTL_MS) -> list[DrawnNumber]:
-        """From one to `count` numbers."""
+        """Reserves at least one number, and at most `count`."""
         must_hold_locks()
         fields = {**sequence._draw_fields, "ttlMs": ttl_ms, "database": self._table.database, "count": count if count > 1 else None}
         try:
@@ -383,7 +387,8 @@ class Numbers:
         return self._session.request("sequence.reserve", fields)
 
     def _settle_after(self, sequence: Sequence, after: str) -> None:
-        """The caller has the application's lock, so the holders of larger numbers have lost theirs. Their numbers come first."""
+        """Settles the open numbers that are larger than `after`, so that they are reissued first. The caller has the
+        application's lock, so their holders have lost it."""
         found = self._settler.rounds.open_numbers(prefix=sequence.name, reserved=True)
         numbers = [number for entry, number in found if sequence._includes(entry) and number.value > after]
         if is_file(self._table.dialect):
@@ -396,7 +401,8 @@ class Numbers:
             log.warning("number %s of %r is still open, and becomes a gap if it comes back too late", passed.text, sequence.name)
 
     def _give_back(self, numbers: list[DrawnNumber]) -> None:
-        """No table can decide about these numbers, and none has to: they have no rows, and the application never got them."""
+        """Returns numbers whose rows the database has refused. The table need not decide: they have no rows, and the application
+        never got them."""
         *companions, last = numbers
         last._companions, last._is_uncommitted, last._evidence = companions, True, "writeRefused"
         wait_for_answer(self._settler.reports.report(last, "aborted"))
@@ -419,7 +425,8 @@ def _must_be_connection(connection: object) -> None:
 
 
 def _must_have_rolled_back(transaction: Transaction, error: BaseException) -> None:
-    """DDL in MySQL commits what came before it. The caller would believe that its error has undone the number."""
+    """Raises `transactionLost` if a number was committed in spite of `error`. DDL in MySQL commits what came before it, and the
+    caller would believe that its error has undone the number."""
     attempt = transaction._attempt
     is_unexpected = not attempt.may_have_committed and not attempt.lost and isinstance(error, Exception)
     if is_unexpected and any(number.committed for number in transaction._drawn):

@@ -18,7 +18,7 @@ class Sequence:
 
     owner: str
     name: str
-    # None: the program has omitted it. The cluster refuses that if all counters of the sequence have one.
+    # The company, or None if the program has omitted it. The cluster refuses None if all counters of the sequence have a company.
     company: str | None = None
     branch: str | None = None
     period: str | None = None

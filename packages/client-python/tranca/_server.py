@@ -24,7 +24,8 @@ def is_file(dialect: Dialect) -> bool:
 
 
 def must_be_writable(connection: Connection, dialect: Dialect) -> Server:
-    """A read-only server may let a privileged user write."""
+    """Raises an error if the server is read-only. A failed write would not show that, because such a server may let a privileged
+    user write."""
     server = _read_server(connection, dialect)
     if server.is_read_only:
         raise TrancaError(*describe("readOnly", server.address))

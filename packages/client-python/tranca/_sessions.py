@@ -32,9 +32,10 @@ class Sessions:
         self._outage: OutageDetector | None = None
         self._closed = Future()
         self._pause_s = PAUSE_MIN_S
-        # Each function sends a confirmation that has ended with its session.
+        # The functions that send a confirmation again whose session was lost before the answer.
         self._undelivered: deque[Callable[[], None]] = deque()
-        # Nobody waits for the cluster under it. It is re-entrant because a finalizer may ask for the client.
+        # The lock that guards the change of sessions. No thread may wait for the cluster while it holds the lock. The lock is
+        # re-entrant because a finalizer may ask for the client.
         self._lock = threading.RLock()
         with self._lock:
             self._open(None)
@@ -56,7 +57,7 @@ class Sessions:
         return self._closed.wait(seconds)
 
     def current(self) -> Client:
-        """Its session is open, is being opened, or was refused a moment ago."""
+        """Returns the latest client. Its session is open, is being opened, or was refused a moment ago."""
         client = self._latest
         session = client._session
         if session.has_ended and isinstance(session._ended.error, (SessionLost, Closed)):
@@ -106,8 +107,8 @@ class Sessions:
         yield from self._latest._exit(False)
 
     def _until_delivered(self, first: Future, fields: dict[str, Any]) -> Future:
-        """Any session may confirm a number by its id, and a second confirmation does no harm. So a confirmation is sent until a
-        session has delivered it."""
+        """Sends a confirmation again until a session has delivered it. Any session may confirm a number by its id, and a second
+        confirmation does no harm."""
         delivered = Future()
 
         def follow(answer: Future) -> None:

@@ -28,7 +28,7 @@ Missing = list[tuple[DrawnNumber, Optional[Job]]]
 
 
 class Batches:
-    """Callers only append to a queue, so a finalizer may hand a number over at any point."""
+    """Runs the batches of one database. Callers only append to a queue, so a finalizer may hand a number over at any point."""
 
     def __init__(self, session: Caller, table: Table, source: Source, reports: Reports, jobs: Jobs, rounds: Rounds, progress: Progress) -> None:
         self._session = session
@@ -51,13 +51,14 @@ class Batches:
         return job
 
     def hurry(self, job: Job) -> None:
-        """Ends the wait of a reported COMMIT for others."""
+        """Makes the job of a reported COMMIT due now, if it was held back for a common read."""
         if job.is_gathering:
             job.due = 0.0
             self.wake()
 
     def look_at_database(self) -> None:
-        """A draw has met another place. The database may have been declared as moved."""
+        """Makes the next batch check the database's place. A draw has met another place, and the database may have been declared
+        as moved."""
         self._must_look = True
         self.wake()
 
@@ -76,7 +77,7 @@ class Batches:
             later.extend(self._handed.popleft() for _ in range(len(self._handed)))
             now, has_ended = time.monotonic(), self._session.has_ended
             if has_ended:
-                # The database still answers the callers of `settle`.
+                # The rounds end with the session. Jobs go on, because callers of `settle` still get the database's answer.
                 self._rounds.drop_steps()
                 self._rounds.must_check, self._rounds.unproven = False, []
             self._rounds.note_if_first_is_done()
@@ -92,7 +93,7 @@ class Batches:
             self.wake()
 
     def _batch(self, jobs: list[Job]) -> list[Job]:
-        """Gives the jobs that are left."""
+        """Runs one batch, and returns the jobs that are left."""
         now = time.monotonic()
         for job in jobs:
             if job.is_gathering:
@@ -133,7 +134,8 @@ class Batches:
         return [*due, *left]
 
     def _confirm_present(self, connection: Connection, due: deque[Job], unproven: list[DrawnNumber]) -> None:
-        """Most reported commits have their rows, so one statement for each counter settles them.
+        """Confirms the reported commits whose rows are in the table. That is true of most, and takes one statement for each
+        counter.
 
         The holders of the `unproven` numbers have reported a COMMIT too. Only a person can decide about one without a row.
         """
@@ -156,7 +158,8 @@ class Batches:
                 self._reports.report(number, "used")
 
     def _use(self, connection: Connection, due: deque[Job], left: list[Job], missing: Missing) -> None:
-        """Callers come first. The round has a share of each batch, so that they cannot starve it."""
+        """Settles the due jobs, and then works on the round. The round has a share of each batch, so that callers cannot starve
+        it."""
         until = time.monotonic() + limits.BATCH_S
         while due and time.monotonic() < until:
             job = due.popleft()
@@ -169,7 +172,7 @@ class Batches:
             pass
 
     def _try_settle(self, connection: Connection, missing: Missing, number: DrawnNumber, job: Job | None = None) -> None:
-        """Raises the driver's error while the number's transaction is open."""
+        """Lets the table decide about one number. Raises the driver's error while the number's transaction is open."""
         self._progress.begin_step()
         outcome = self._table.decide(connection, number._row, has_ended=number._is_uncommitted)
         if outcome == "aborted":

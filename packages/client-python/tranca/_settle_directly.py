@@ -52,7 +52,7 @@ class DirectSettler:
                     self._jobs.finish(job.number, job, outcomes[at])
 
     def decide_rollbacks(self, held: HeldConnection, numbers: list[DrawnNumber]) -> list[Future]:
-        """Returns numbers on the caller's own connection. Gives the answers of the cluster."""
+        """Gives rolled-back numbers back, on the caller's own connection. Returns the futures of the cluster's answers."""
         if (connection := held.take()) is not None:
             return self.return_now(connection, numbers)
         # A look for a stored document needs the pool anyway.
@@ -84,11 +84,11 @@ class DirectSettler:
 
 @contextmanager
 def _rolling_back(connection: Connection) -> Iterator[None]:
-    """For statements on the application's connection: an error leaves no transaction of the library open."""
+    """Rolls back after an error, so that no transaction of the library stays open on the application's connection."""
     try:
         yield
     except Exception as error:  # Each driver has its own errors.
-        # With this code, the open transaction belongs to the application.
+        # With the code `sharedConnection`, the open transaction belongs to the application.
         if getattr(error, "code", "") != "sharedConnection":
             with suppress(Exception):  # It is broken.
                 connection.rollback()

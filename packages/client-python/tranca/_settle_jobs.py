@@ -20,15 +20,15 @@ class Job:
         self.number = number
         self.due = time.monotonic() + pause_s
         self.attempts = 0
-        # The job of a reported COMMIT exists before the settler gets it.
+        # True once the settler has got the job of a reported COMMIT. That job is created earlier, with the report.
         self.is_started = False
         # Whether this job is held back for a common read of several rows. Any batch that begins earlier takes it along.
         self.is_gathering = False
-        # Whoever takes it gives the cluster the first report about a COMMIT.
+        # The thread that takes this lock gives the cluster the first report about a COMMIT. The lock is never released.
         self.first_report = threading.Lock()
-        # The first attempt has failed, or the cluster has answered.
+        # Done when the first attempt has failed, or the cluster has answered.
         self.tried = Future()
-        # The last attempt has failed, or the cluster has answered.
+        # Done when the last attempt has failed, or the cluster has answered.
         self.ended = Future()
 
 
@@ -40,7 +40,8 @@ class Jobs:
         self._reports = reports
 
     def finish_missing(self, number: DrawnNumber, job: Job | None, epoch: IntactEpoch | None) -> None:
-        """Settles a number whose row is missing for good. After a reported COMMIT, it returns only if the database has lost nothing."""
+        """Settles a number whose row is permanently missing. After a reported COMMIT, the number returns only if the database has
+        lost nothing."""
         commit, number._is_row_missing = number._commit, True
         if commit is None:
             self.finish(number, job, "aborted")
@@ -51,7 +52,8 @@ class Jobs:
             self.report_unproven(commit)
 
     def report_unproven(self, job: Job) -> None:
-        """Other clients know nothing of a reported COMMIT, so its number must not be left to them: they would return it."""
+        """Confirms a reported COMMIT without the table's answer, or puts its number in doubt. Other clients know nothing of that
+        COMMIT, and would return the number."""
         if job is job.number._commit and job.first_report.acquire(blocking=False):
             self.finish(job.number, job, "used" if job.number._is_kept is not False or job.number._is_credible else None)
 

@@ -3,16 +3,16 @@
 POLL_S = 2.0
 FIRST_PRUNE_S = 3_600.0
 PRUNE_S = 86_400.0
-# Its first statement reads the whole table.
+# The time limit for a statement of the pruning, whose first statement reads the whole table.
 PRUNE_LIMIT_MS = 60_000
-# A caller waits this long for its numbers, and for one step of the settler: that may need the caller's own connection.
+# The longest wait of a caller for its numbers, and for one step of the settler. A step may need the caller's own connection.
 SETTLE_S = 5.0
 STEP_S = 1.0
 # A caller that knows its result waits only this long for the settler to get a connection.
 LEASE_S = 0.1
 # A draw waits at most this long for the numbers that its process has just rolled back.
 RETURN_S = 0.5
-# After so many suspicious rollbacks of one number, draws no longer wait for it. A stored document may have it.
+# The number of suspicious rollbacks of one number after which draws no longer wait for it. A stored document may have it.
 SUSPICIOUS_MAX = 3
 # Reported commits wait this long for others, so that one statement finds the rows of many.
 GATHER_S = 0.1

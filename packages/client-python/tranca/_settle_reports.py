@@ -21,7 +21,7 @@ if TYPE_CHECKING:
 
 # The document key of a number whose transaction ended early.
 LOST = "transactionLost"
-# That of a number whose COMMIT was reported, if nothing proves what became of its row.
+# The document key of a number whose COMMIT was reported, if nothing proves what became of its row.
 UNPROVEN = "commitUnproven"
 
 
@@ -36,7 +36,8 @@ class Reports:
         self._check = check
 
     def report(self, number: DrawnNumber, outcome: Outcome | None, may_ride: bool = False) -> Future:
-        """None: a document may have the number without its row. It stays in doubt until somebody has looked.
+        """Sends the outcome of a number to the cluster. With None, the number stays in doubt until a person has looked, because a
+        document may have it without its row.
 
         `may_ride`: a confirmation may be left to the next draw. Then the result is done at once."""
         handled = Future()
@@ -63,7 +64,7 @@ class Reports:
             number.committed = outcome == "used"
 
         def on_answer() -> None:
-            # With these codes, another client was quicker.
+            # These codes mean that another client has settled the number first.
             is_settled = outcome is not None and getattr(answer.error, "code", "") in ("notReserved", "reservationLost")
             if answer.error is not None and not is_settled:
                 call_back(warn, number, answer.error)
@@ -78,7 +79,7 @@ class Reports:
         return _all_of([handled, self._report_companions(number, outcome)])
 
     def _report_companions(self, number: DrawnNumber, outcome: Outcome | None) -> Future:
-        """They share one request. Unless that settles them all, each one gets its own."""
+        """Reports the other numbers of a block in one request. Unless that settles them all, each one gets its own request."""
         handled, companions, database = Future(), number._companions, self._table.database
         action = {None: "depart", "used": "confirm", "aborted": "rollback"}[outcome]
         for companion in companions:
@@ -98,7 +99,8 @@ class Reports:
         return handled
 
     def check_table(self, connection: Connection) -> None:
-        """It comes between finding that a row is missing and reporting that, unless the holder knows the reason."""
+        """Lets the cluster check the table for lost rows. Call it before reporting that a row is missing, unless the holder knows
+        the reason."""
         self._table.refresh(connection)
         self._check.run(connection, self._table.dialect, self._table.database)
 
@@ -106,7 +108,8 @@ class Reports:
         self._check.report_failure(self._table.database, error)
 
     def announce(self, number: DrawnNumber) -> None:
-        """The table has not decided about this number. If it is uncommitted, that knowledge must outlive the process."""
+        """Tells the cluster that a number is uncommitted, although the table has not decided yet. That knowledge must outlive the
+        process."""
         if number._is_uncommitted and number.committed is None and not number._is_lost and not number._is_announced:
             number._is_announced = True
             self._check.report_uncommitted(self._table.database, [one.id for one in [number, *number._companions]])

@@ -14,7 +14,7 @@ from ._threads import cannot_wait
 
 
 class Returns:
-    """Any thread may use it."""
+    """The rolled-back numbers of one database that are on their way back. Any thread may use it."""
 
     def __init__(self, progress: Progress) -> None:
         self._progress = progress
@@ -30,7 +30,8 @@ class Returns:
             job.tried.listen(lambda: self._returning.discard(job))
 
     def is_awaited(self, number: DrawnNumber) -> bool:
-        """Whether the next draw should get this number. If no draw could overtake one that keeps failing, its counter would stand still."""
+        """Returns True if the next draw should wait for this number. Draws must overtake a number that keeps failing, or its
+        counter would stand still."""
         if not number._is_uncommitted or number.committed is not None or number._is_lost:
             return False
         if number._keeps_failing is None and (number._failure is None or number._failure.violation):
@@ -42,7 +43,7 @@ class Returns:
         return not number._keeps_failing
 
     def wait(self, sequence: Sequence) -> None:
-        """Before a draw: the numbers that this process has just rolled back get a moment to become free."""
+        """Waits a moment for the numbers of this sequence that the process has just rolled back. Call it before a draw."""
         for job in () if not self._returning or cannot_wait() else self._returning.copy():
             while job.attempts == 0 and sequence._includes(job.number._counter) and not job.tried.is_done:
                 if time.monotonic() >= job.due + (limits.LEASE_S if self._progress.awaits_connection else limits.RETURN_S):

@@ -66,7 +66,7 @@ class Rounds:
             self._has_listed = True
 
     def note_if_first_is_done(self) -> None:
-        """Call it between batches."""
+        """Completes the future `first` if the first round is over. Call it between batches."""
         if self._has_listed and not self._round[0] and not self.unproven and not self.first.is_done:
             self.first.settle()
 
@@ -119,7 +119,7 @@ class Rounds:
         return self._make_number({"owner": OWNER, "name": entry["name"], "scope": entry["scope"]}, entry)
 
     def _prune(self, reserved_ms: int) -> Iterator[None]:
-        """One statement in each step, on the connection of the present batch."""
+        """Deletes old rows. Each step of the iterator runs one statement, on the connection of the running batch."""
         assert self._progress.connection is not None
         for largest in self._table.list_counters(self._progress.connection, reserved_ms):
             before = "#"

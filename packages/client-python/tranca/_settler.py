@@ -47,7 +47,7 @@ class Settler:
         threading.Thread(target=self._poll, name="tranca-settler", daemon=True).start()
 
     def settle_soon(self, number: DrawnNumber, pause_s: float = 0.0) -> Job | None:
-        """A number that does not fit into the queue is found again by a later round."""
+        """Hands a number to the settler's thread. A number that does not fit into the queue is found again by a later round."""
         number._drawn_in = number._held = None
         if number._commit is not None:
             self._start_commit(number._commit)
@@ -73,7 +73,8 @@ class Settler:
             self.batches.hand_over(job)
 
     def settle(self, numbers: list[DrawnNumber]) -> None:
-        """For the numbers of one draw. It prefers their own connection to the pool, whose last connection that may be."""
+        """Settles the numbers of one draw, and waits for the result. It prefers their own connection, which may be the last one
+        of the pool."""
         held = numbers[0]._held if numbers and not cannot_wait() else None
         commits = [number._commit for number in numbers if number._commit is not None and not number._commit.is_started]
         for job in commits:
@@ -121,7 +122,8 @@ class Settler:
                 job.ended.wait(until - time.monotonic())
 
     def finish(self, until: float) -> Steps[None]:
-        """Before the client closes: the first round and the numbers that were handed over get a moment."""
+        """Waits for the first round and for the numbers that were handed over, at most `until` that time. Call it before the
+        client closes."""
         for job in self._jobs.unfinished.copy():
             self.batches.hurry(job)
             yield job.tried, until - time.monotonic()
@@ -152,7 +154,7 @@ if hasattr(os, "register_at_fork"):
 
 @atexit.register
 def _finish_at_exit() -> None:
-    """A script may end without closing its client. Its reported commits must not be left in doubt."""
+    """Waits a moment for reported commits, so that a script that ends without closing its client leaves none in doubt."""
     until = time.monotonic() + limits.STEP_S
     for settler in list(_settlers):
         for job in settler._jobs.unfinished.copy():

@@ -12,7 +12,7 @@ from ._held_connection import HeldConnection
 from ._mistakes import TransactionEnded
 from .errors import TrancaError
 
-# These give one connection to two users, or serve only one thread.
+# The pools that give one connection to two users, or serve only one thread.
 _UNFIT_POOLS = ("SimpleConnectionPool", "StaticPool", "AssertionPool", "SingletonThreadPool")
 
 T = TypeVar("T")
@@ -48,7 +48,7 @@ class Source:
         self._take, self._give_back = _ends_of(source)
 
     def watch(self, connection: Connection) -> HeldConnection:
-        """For the connection of a draw in a transaction of the application."""
+        """Returns the object through which the connection of a draw may be used after the application's transaction."""
         return HeldConnection(connection, self._source)
 
     def run(self, work: Callable[[], T]) -> T:
@@ -88,7 +88,8 @@ class Source:
 
     @contextmanager
     def lease_beside_pool(self) -> Iterator[Connection]:
-        """For a caller that may hold the pool's last connection. Only SQLAlchemy and Django can open one more."""
+        """Opens a connection outside the pool, for a caller that may hold the pool's last one. Only SQLAlchemy and Django can do
+        that; other sources use `lease`."""
         if not self._is_engine:
             with (Source(self._source.beside_pool) if isinstance(self._source, PoolOpener) else self).lease() as connection:
                 yield connection
@@ -101,17 +102,18 @@ class Source:
             pool.dispose()
 
     def retire(self, connection: Any) -> None:
-        """Before the end of a lease: nobody may use this connection again. Other pools disable what they get back."""
+        """Disables a connection before the end of its lease, so that nobody can use it again. Pools that are not named here
+        disable what they get back."""
         with suppress(Exception):  # It is broken already.
             if hasattr(connection, "invalidate"):
                 connection.invalidate()
             elif hasattr(connection, "in_atomic_block"):
-                # Django would connect again.
+                # Django would connect again after a close, so its method `connect` is replaced.
                 connection.connect = _refuse
             elif any(kind.__module__.startswith("psycopg") for kind in type(self._source).__mro__):
                 connection.close()
             elif self._take is self._source and is_bare(connection):
-                # Otherwise its autocommit would come back before it is closed.
+                # Close it now. Otherwise its autocommit would be restored while it is still open.
                 connection.close()
 
 

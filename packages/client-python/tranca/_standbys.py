@@ -19,7 +19,8 @@ from ._search import ADDRESSES_MAX, DIAL_TIMEOUT_MAX_S
 from ._threads import start_own
 
 STANDBYS_MAX = 4
-# Nobody waits for them, so they may take time: the clients of a member that comes back do not all dial at once.
+# The limits of the pause before a dial. No call waits for a standby connection, so the clients of a member that comes back need
+# not all dial at once.
 PAUSE_MIN_S = 2.0
 PAUSE_MAX_S = 60.0
 # A quiet connection gets a ping after this time, and is closed if it stays quiet for as long again.
@@ -28,7 +29,7 @@ KEEP_ALIVE_S = 15.0
 
 @dataclass
 class _Endpoint:
-    # Its next dial, or the next look at its connection.
+    # The time of the next dial, or of the next look at the connection.
     due: float = 0.0
     failures: int = 0
     # The node that answered here last.
@@ -56,7 +57,7 @@ class Standbys:
         self._is_closed = False
 
     def follow(self, leader: Line, addresses: Iterable[str]) -> None:
-        """The leader or its members have changed. With another leader, earlier failures are forgotten."""
+        """Takes a new leader or a new list of members. With another leader, earlier failures are forgotten."""
         before, self._endpoints = self._endpoints, {}
         is_new = self._leader is None or self._leader.node != leader.node
         self._leader = leader
@@ -126,7 +127,7 @@ class Standbys:
             self._fail(endpoint)
 
     def _dial(self, address: str, endpoint: _Endpoint) -> None:
-        """On a thread of its own."""
+        """Connects to a member. It runs on a separate thread."""
         try:
             line = Line.dial(address, self._dialing, DIAL_TIMEOUT_MAX_S)
         except BROKEN:

@@ -48,7 +48,7 @@ class Future:
         return self._outcomes[0][1] if self._outcomes else None
 
     def settle(self, result: Any = None, error: BaseException | None = None) -> bool:
-        """True: this is the first outcome, and so the one that counts."""
+        """Gives the outcome. Returns True if it is the first one, and so the one that counts."""
         outcome = (result, error)
         self._outcomes.append(outcome)
         self._notify()
@@ -67,7 +67,7 @@ class Future:
             pass  # It was called.
 
     def wait(self, seconds: float | None = None) -> bool:
-        """True: it is done."""
+        """Waits for the outcome, at most for `seconds`. Returns True if the future is done."""
         if self._outcomes:
             return True
         waiter = waiters.get()
@@ -89,7 +89,7 @@ class Future:
 
     def outcome(self) -> Any:
         if self.error is not None:
-            # Otherwise each call would add its frames to the same error.
+            # Drop the old traceback. Otherwise each call would add its frames to the same error.
             raise self.error.with_traceback(None)
         return self.result
 
@@ -177,7 +177,7 @@ class Block:
             await self._runner.run(self._end_block(kind is not None))
 
     def _abandon_block(self) -> None:
-        """A coroutine that is being destroyed cannot wait. The request goes on without it."""
+        """Ends the block without waiting for the answer, because a coroutine that is being destroyed cannot wait."""
         steps = self._end_block(True)
         next(steps, None)
         steps.close()

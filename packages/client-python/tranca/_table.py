@@ -21,7 +21,7 @@ from ._prepared import PreparedStatements
 from ._server import is_file, must_be_writable
 
 KEEP_MS = 90 * 86_400_000
-# How many numbers one statement or request has.
+# The largest count of numbers in one statement or request.
 BLOCK_MAX = 500
 # The code of the warning `ER_WARNING_NOT_COMPLETE_ROLLBACK` of MariaDB and MySQL.
 INCOMPLETE_ROLLBACK = "1196"
@@ -45,7 +45,8 @@ class Row:
 
 
 class Written(NamedTuple):
-    """The rows that a draw has inserted in the application's transaction, and the id of that transaction. Without rows it is None."""
+    """The rows that a draw has inserted in the application's transaction, and the id of that transaction. The id is None if there
+    are no rows."""
 
     transaction: str | None
     rows: list[Row]
@@ -53,7 +54,7 @@ class Written(NamedTuple):
 
 
 def groups_of(rows: Iterable[Row]) -> Iterator[list[Row]]:
-    """Each group has one counter and fits into one statement. The order stays."""
+    """Divides the rows into groups that have one counter and fit into one statement. The rows of a counter keep their order."""
     of_counter: dict[str, list[Row]] = {}
     for row in rows:
         of_counter.setdefault(row.counter, []).append(row)
@@ -76,9 +77,10 @@ class Table:
 
     def __init__(self, connection: Connection, may_move: MayMove | None = None) -> None:
         self.dialect, self._identity = open_database(connection, may_move)
-        # The cluster knows this id. `_identity` has that of the last look: a migration may have changed or removed it.
+        # The database's id as the cluster knows it. `_identity` has the id of the last read, which a migration may have changed
+        # or removed.
         self.database = self._identity.database
-        # A draw has met another server with this table, and `guard` has not followed it yet.
+        # True if a draw has met another server with this table, and `guard` has not followed it yet.
         self.has_moved = False
         self._gives_rows = bool(self.dialect.use_and_place)
         self._prepared = PreparedStatements()
@@ -96,7 +98,8 @@ class Table:
         return texts(query(connection, self.dialect.epoch)[0])
 
     def intact_epoch(self, connection: Connection) -> IntactEpoch | None:
-        """None: the server has no epoch, or `refresh` has found the table emptied."""
+        """Reads since when the server has lost no COMMIT. Returns None if the server has no epoch, or `refresh` has found the
+        table emptied."""
         if not self._has_epoch or self._identity.database != self.database:
             return None
         with short_transaction(connection):
@@ -136,7 +139,7 @@ class Table:
         return Written(self._check_use(connection, written, columns if is_state_known else None), written, epoch_of(columns))
 
     def use(self, connection: Connection, row: Row) -> str | None:
-        """Runs inside the application's transaction, and gives its id.
+        """Inserts a number's row inside the application's transaction, and returns the id of that transaction.
 
         None: a document has the number, or this reservation has a tombstone.
         """
@@ -153,7 +156,8 @@ class Table:
         return self._check_use(connection, [row] if is_inserted else [])
 
     def use_quickly(self, connection: Connection, row: Row) -> tuple[str | None, bool]:
-        """As `use`, but it reads the place only once for each table and server. True: no savepoint can take the row back."""
+        """As `use`, but it reads the place only once for each table and server. The second result is True if no savepoint can
+        take the row back."""
         if not (self._is_quick and self._gives_rows):
             return self.use(connection, row), False
         found = self._prepared.query(connection, USE_WITH_SERVER, row.values)
@@ -169,7 +173,8 @@ class Table:
         return transaction, int(writer) == int(transaction) % 2**32
 
     def _has_unseen_row(self, connection: Connection, row: Row) -> bool:
-        """After an INSERT that gave no row."""
+        """Returns True if an INSERT that returned no row has still written one. Later draws then stop relying on returned
+        rows."""
         is_inserted = self.has_row(connection, row)
         if is_inserted:
             self._gives_rows = False
@@ -185,7 +190,7 @@ class Table:
         return self._check_use(connection, rows), rows
 
     def present_of(self, connection: Connection, rows: list[Row]) -> list[Row]:
-        """`has_row` for rows of one counter."""
+        """Returns those rows of one counter for which `has_row` is true."""
         if len(rows) == 1:
             return rows if self.has_row(connection, rows[0]) else []
         found = self._list(connection, rows)
@@ -201,7 +206,8 @@ class Table:
             return [row for group in groups_of(rows) for row in self.present_of(connection, group)]
 
     def unused_of(self, connection: Connection, rows: list[Row]) -> list[Row]:
-        """The rows whose numbers no transaction has committed. Only for their holder, after the end of its transaction.
+        """Returns the rows whose numbers no transaction has committed. Only their holder may call it, after the end of its
+        transaction.
 
         The last row gets a tombstone, and a read that sees it is not too old for the others.
         """
@@ -215,7 +221,7 @@ class Table:
         return [row for row in rows if row.value not in used] if is_fresh else []
 
     def _list(self, connection: Connection, rows: list[Row]) -> dict[tuple[str, int], int]:
-        """`aborted` of all rows with these values, by value and reservation."""
+        """Returns the column `aborted` of all rows with these values, by value and reservation."""
         found = query(connection, _with_rows(self.dialect.list_rows, rows))
         return {(texts(row[:1])[0], int(row[1])): int(row[2]) for row in found}
 
@@ -244,15 +250,17 @@ class Table:
         return False
 
     def has_row(self, connection: Connection, row: Row) -> bool:
-        """Only for the holder: inside its transaction, or after its end."""
+        """Returns True if the table has the row of a used number. Only the holder may rely on it, inside its transaction or after
+        the end."""
         return int(query(connection, self.dialect.has_row, row.values)[0][0]) > 0
 
     def keeps_row(self, connection: Connection, row: Row) -> bool | None:
-        """Just before the holder's COMMIT: whether no savepoint has taken the row back. None: the engine must not be asked now."""
+        """Returns True if no savepoint has taken the row back, or None if the engine must not be asked now. Call it just before
+        the holder's COMMIT."""
         return _is_kept(query(connection, self.dialect.keeps_row, row.values)[0][0])
 
     def look_before_commit(self, connection: Connection, row: Row, is_outermost: bool) -> tuple[str, dict[Row, bool | None]]:
-        """The present transaction. With it comes `keeps_row` of this row, where one statement gives both."""
+        """Returns the id of the present transaction. It also returns `keeps_row` of this row, where one statement gives both."""
         if is_outermost:
             return texts(query(connection, TRANSACTION_ID)[0])[0], {row: True}
         if "place_transaction" not in self.dialect.keeps_row:
@@ -261,7 +269,8 @@ class Table:
         return transaction, {row: _is_kept(count)}
 
     def has_committed(self, connection: Connection, row: Row, is_kept: bool | None) -> bool:
-        """Just after a COMMIT that succeeded, on its connection. Another connection may lead to a standby without the row."""
+        """Returns True if a successful COMMIT has stored the row. Call it on the COMMIT's connection, because another one may
+        lead to a standby without the row."""
         if is_kept is not None:
             return is_kept
         try:
@@ -271,7 +280,7 @@ class Table:
             return True
 
     def delete_row(self, connection: Connection, row: Row) -> None:
-        """Only for the holder, when it will never commit the row."""
+        """Deletes a row. Only its holder may do that, when it will never commit the row."""
         execute(connection, self.dialect.delete_row, row.values)
 
     def delete_rows(self, connection: Connection, rows: list[Row]) -> None:
@@ -304,7 +313,8 @@ class Table:
         return found.database in (self.database, self._identity.database)
 
     def decide(self, connection: Connection, row: Row, has_ended: bool = False) -> Outcome:
-        """The final answer, whatever the holder does. The connection must have no open transaction.
+        """Returns the final outcome of a reservation, which its holder can no longer change. The connection must have no open
+        transaction.
 
         `has_ended`: the caller is the holder, and will not commit the row any more.
         Raises the driver's error if the holder's transaction is still open, or the database is away.
@@ -324,7 +334,7 @@ class Table:
         return "taken" if self.is_used(connection, row) else "aborted"
 
     def read(self, connection: Connection, row: Row) -> int | None:
-        """`aborted` of the reservation's committed row."""
+        """Returns the column `aborted` of the reservation's committed row, or None if there is no such row."""
         with short_transaction(connection):
             found = query(connection, self.dialect.read_row, row.values)
         if not found:

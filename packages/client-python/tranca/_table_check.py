@@ -20,7 +20,7 @@ from .errors import TrancaError
 
 # A check waits this long for each answer of the cluster.
 ANSWER_S = 2.0
-# The counters of one request.
+# The largest count of counters in one request.
 COMMITTED_MAX = 250
 # The cluster hears of a failed check at most this often.
 FAILURE_S = 10.0
@@ -74,7 +74,8 @@ class TableCheck:
         self._tell({"database": database, "uncommitted": ids})
 
     def run(self, connection: Connection, dialect: Dialect, database: int, start: str | None = None) -> CheckResult:
-        """The connection must have no open transaction. After an error of the database or the cluster, nothing was checked."""
+        """Checks the table with the cluster. The connection must have no open transaction. After an error of the database or the
+        cluster, nothing was checked."""
         if self._is_final(dialect):
             return "checked"
         server, reads_only = must_be_writable(connection, dialect), is_file(dialect)
@@ -99,11 +100,12 @@ class TableCheck:
         return "checked"
 
     def _is_final(self, dialect: Dialect) -> bool:
-        """A file does not go back while it is open."""
+        """Returns True if the table needs no further check, because a database file does not go back to older data while it is
+        open."""
         return is_file(dialect) and self._has_passed
 
     def _tell(self, fields: dict[str, Any]) -> None:
-        """The cluster is safe without these reports, so nobody waits for the answer."""
+        """Sends a report without waiting for the answer. The cluster is safe without these reports."""
         self._session.send("sequence.checkTable", fields)
 
     def _ask(self, operation: str, fields: dict[str, Any]) -> dict[str, Any]:
@@ -120,7 +122,8 @@ def _write(connection: Connection, sql: str, values: Values) -> None:
 
 
 def _count(connection: Connection, dialect: Dialect, task: dict[str, Any]) -> list[int]:
-    """The list ends early if a statement does not see the new mark, as on a lagging replica."""
+    """Counts the rows of each span of the task. The list ends early if a statement does not see the new mark, as on a lagging
+    replica."""
     counts = []
     for span in task["spans"]:
         values = {"counter": span["counter"], "value": span["from"], "last": span["to"]}

@@ -18,7 +18,7 @@ def install(env: Environment) -> None:
 
 
 def uninstall(env: Environment) -> None:
-    """The tables stay, because requests that have begun in other workers still read them."""
-    # This comes first. It waits for all readers of sequences, and they must not be waiting for a hand-over.
+    """Gives all counters back to Odoo. The tables stay, because requests that have begun in other workers still read them."""
+    # Drop the triggers first. That waits for all readers of sequences, and they must not be waiting for a hand-over.
     counters.drop_triggers(env.cr)
     handover.disable_all(env)

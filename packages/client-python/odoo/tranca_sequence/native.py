@@ -8,12 +8,12 @@ from .snapshot import newest_snapshot
 
 
 def stop(record: Model) -> int:
-    """Returns the next number. No other transaction may be able to draw."""
+    """Stops Odoo's counter, and returns its next number. The caller must have locked out the draws of other transactions."""
     cr, sequence = record.env.cr, record._tranca_sequence()
     if sequence.implementation != "standard":
         return _newest_number(record)
     name, step = _name_of(record), sequence.number_increment
-    # Each ALTER locks `nextval` out.
+    # Each ALTER makes `nextval` wait until this transaction ends.
     cr.execute(f"ALTER SEQUENCE {name} NO CYCLE; SELECT last_value - CASE WHEN is_called THEN 0 ELSE %s END FROM {name}", [step])
     (last,) = cr.fetchone()
     # An exhausted sequence gives no number to a server that lacks the module. For the column, a trigger does that.

@@ -8,7 +8,7 @@ from odoo.models import Model
 
 # Odoo has no flag for this, so the name of the field that points to the sequence decides.
 CHAINS = re.compile(r"(^|_)(chain|hash|secure|cert|closing)_")
-# Their modules calculate with Next Number, and write it back.
+# The fields whose modules calculate with the sequence's Next Number, and write it back.
 PREDICTED = ("lot_sequence_id", "check_sequence_id", "l10n_ar_sequence_id")
 
 

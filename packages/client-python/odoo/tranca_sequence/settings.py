@@ -26,9 +26,9 @@ class Settings:
     namespace: str
     # The id by which the cluster knows the table `tranca_numbers`.
     database: str
-    # Odoo has declared this database a copy: it has a new UUID, or was neutralized.
+    # True if Odoo has declared this database a copy: it has a new UUID, or was neutralized.
     is_copy: bool
-    # It has another name or server. Only a person knows whether it was copied or moved.
+    # True if the database has another name or server. Only a person knows whether it was copied or moved.
     is_elsewhere: bool
 
     @property

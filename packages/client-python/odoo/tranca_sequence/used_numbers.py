@@ -14,7 +14,7 @@ _KEYS = """WITH RECURSIVE all_keys (key) AS (
 
 
 def last(cr: Cursor, counter: Counter) -> int:
-    """The largest value, whose row is never pruned. If none was used, it is the value before the first one."""
+    """Returns the largest used value, whose row is never pruned. If none was used, it is the value before the first one."""
     largest = "SELECT max(serial_no) FROM tranca_numbers WHERE counter = key AND aborted = 0"
     cr.execute(f"{_KEYS} SELECT max(({largest})) FROM keys", [counter.name])
     (value,) = cr.fetchone()

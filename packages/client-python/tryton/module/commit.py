@@ -25,12 +25,12 @@ class CommitHook:
             number.settle_later(committed=True)
 
     def tpc_abort(self, _transaction: object) -> None:
-        """It comes before the ROLLBACK, also after a COMMIT that failed."""
+        """Tryton calls it before the ROLLBACK, also after a COMMIT that failed."""
         self._aborted.update(self.numbers)
         self.numbers = []
 
     def settle(self, number: tranca.DrawnNumber) -> None:
-        """When the transaction has given its connection back."""
+        """Settles the numbers. It runs when the transaction has given its connection back."""
         number.settle(committed=False if number in self._aborted else None)
 
     def tpc_begin(self, _transaction: object) -> None:

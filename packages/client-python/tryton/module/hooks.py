@@ -1,4 +1,5 @@
-"""What the module expects of Tryton. With other sources it refuses to start: they might pass it by without an error."""
+"""The methods that the module expects in Tryton. It refuses to start with other sources, which might bypass it without an
+error."""
 
 from __future__ import annotations
 

@@ -38,7 +38,7 @@ IDLE_TIMEOUT_S = 60
 
 @dataclass(frozen=True)
 class Document:
-    """What asks for a number. Only a customer invoice has a date."""
+    """The document that asks for a number. Only a customer invoice has a date."""
 
     date: datetime.date | None = None
     may_share: bool = False

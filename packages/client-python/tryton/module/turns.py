@@ -123,7 +123,7 @@ def next_in_snapshot(sequence: Any) -> Any:
 
 
 def next_committed(sequence: Any) -> int:
-    """The number after the last one of the open day. The caller is alone."""
+    """Returns the number after the last one of the open day. No other transaction may be drawing."""
     number: int = next_in_snapshot(sequence)
     while _is_committed((*_key(sequence), number)):
         number += sequence.number_increment
