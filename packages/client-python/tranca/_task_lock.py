@@ -17,10 +17,11 @@ NEVER_ENTERED = "%s:%d: lock(%r) has locked nothing, because its block was never
 
 
 class TaskLock(Block):
-    """It locks nothing until `with` or `async with` enters it. Any number of threads and tasks may enter the same object."""
+    """A lock that is taken only when `with` or `async with` enters it. Any number of threads and tasks may enter the same
+    object."""
 
     def __init__(self, call: LockCall, next_owner: Callable[[], Owner]) -> None:
-        """Each block makes `call` with an owner of its own."""
+        """Each block makes `call` with a new owner from `next_owner`."""
         self._runner = call.owner._runner
         self._call = call
         self._next_owner = next_owner

@@ -22,12 +22,14 @@ if hasattr(os, "register_at_fork"):
 
 
 def start_own(work: Callable[..., object], *arguments: Any) -> None:
-    """The thread never keeps the process from ending. `threading.Thread` would take a global lock, and wait for the start."""
+    """Starts a thread of the client, which never keeps the process from ending. `threading.Thread` would take a global lock, and
+    wait for the start."""
     _thread.start_new_thread(_run_own, (work, arguments))
 
 
 def cannot_wait() -> bool:
-    """Whether the answer would need the caller's thread, or one that Python has stopped at its exit."""
+    """Returns True if the running code must not wait for an answer. The answer would need this thread, or one that Python has
+    stopped at its exit."""
     return _thread.get_ident() in _own or sys.is_finalizing()
 
 

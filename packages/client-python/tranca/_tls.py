@@ -11,7 +11,8 @@ _SETTINGS = ("check_hostname", "verify_mode", "verify_flags", "options", "minimu
 
 
 def tls(ca: str | Path | None = None, cert: str | Path | None = None, key: str | Path | None = None) -> ssl.SSLContext:
-    """How to meet a cluster with TLS 1.3: files in PEM. Without `ca`, the authorities of the system are believed."""
+    """Returns the settings for TLS 1.3, from files in PEM format. Without `ca`, the system's certificate authorities are
+    trusted."""
     for field, name in (("ca", ca), ("cert", cert), ("key", key)):
         if name is not None and not os.path.exists(name):
             raise FileNotFoundError(errno.ENOENT, f"tls: {field}: no such file", str(name))
@@ -22,7 +23,7 @@ def tls(ca: str | Path | None = None, cert: str | Path | None = None, key: str |
 
 
 def current_context(context: ssl.SSLContext) -> tuple[ssl.SSLContext, str]:
-    """The context for a new connection, and why it still has older files, if it has."""
+    """Returns the context for a new connection. If that still uses older files, it also returns the reason."""
     files: _Files | None = getattr(context, "tranca_files", None)
     return (context, "") if files is None else files.current(context)
 

@@ -11,15 +11,17 @@ from ._table import Outcome, Row, Table, groups_of
 
 
 class Attempt:
-    """`is_borrowed`: the connection is the application's, which may have begun, and may commit before the block ends."""
+    """One run of a block of `Numbers.transaction`. `is_borrowed` says that the connection is the application's. Its transaction
+    may then have begun already, and may commit before the block ends."""
 
     def __init__(self, table: Table, connection: Connection, is_borrowed: bool) -> None:
         self.connection = connection
-        # COMMIT or ROLLBACK went through.
+        # True if a COMMIT or ROLLBACK has succeeded.
         self.has_ended = False
-        # The block may commit by itself, or COMMIT was sent.
+        # True if the block may commit by itself, or COMMIT was sent.
         self.may_have_committed = is_borrowed
-        # The transaction ended early or its rollback was incomplete, so a document may have these numbers without their rows.
+        # The rows whose numbers a document may have without them, because the transaction ended early or its rollback was
+        # incomplete.
         self.lost: set[Row] = set()
         # After a COMMIT that succeeded: the rows that it has stored.
         self.committed: set[Row] = set()
@@ -31,7 +33,7 @@ class Attempt:
         self._used: dict[Row, str] = {}
         # The rows that no savepoint can take back.
         self._outermost: set[Row] = set()
-        # What the look at the transaction has found out about its rows.
+        # The result of `keeps_row` for the rows that the check before the COMMIT has covered.
         self._kept: dict[Row, bool | None] = {}
         # The rows that a COMMIT which succeeded may have stored. A connection of the application may commit at any time.
         self._exposed: set[Row] = set()
@@ -41,14 +43,15 @@ class Attempt:
         if not (self._is_sqlite and self._is_borrowed and not has_begun(self.connection)):
             self._mark()
         if has_transaction_blocks(self.connection) and not has_begun(self.connection):
-            # It takes no snapshot, so the application can still set the isolation level.
+            # Begin the transaction. SHOW takes no snapshot, so the application can still set the isolation level.
             query(self.connection, "SHOW transaction_isolation")
 
     def use(self, row: Row) -> str | None:
         return self.use_many([row])[0]
 
     def use_many(self, rows: list[Row]) -> tuple[str | None, list[Row]]:
-        """The last row that was written stands for all."""
+        """Writes rows of one counter. Returns the transaction's id and the written rows. Later checks look only at the last of
+        them."""
         if self._is_sqlite and not self._is_marked and not has_begun(self.connection):
             self._mark()
         if len(rows) == 1:
@@ -96,11 +99,13 @@ class Attempt:
             discard(self.connection)
 
     def is_uncommitted(self, row: Row) -> bool:
-        """After the end: whether it is known without the table that no COMMIT of this row has succeeded."""
+        """Returns True if it is known without the table that no COMMIT of this row has succeeded. Call it after the transaction's
+        end."""
         return row not in self._exposed and row not in self.lost
 
     def outcome(self, connection: Connection, row: Row) -> Outcome | None:
-        """After the end, for a row that is not known as committed. None: the number must stay in doubt."""
+        """Asks the table about a row that is not known as committed, after the transaction's end. Returns None if the number must
+        stay in doubt."""
         with short_transaction(connection):
             if self._table.has_row(connection, row):
                 return "used"
@@ -108,7 +113,7 @@ class Attempt:
             return None
         outcome = self._table.decide(connection, row, has_ended=True)
         if outcome == "aborted" and not self._is_sqlite:
-            # This is the holder, so no late row can come.
+            # The tombstone can go, because this is the holder, and so no late row can come.
             with short_transaction(connection):
                 self._table.delete_row(connection, row)
         return outcome

@@ -27,7 +27,7 @@ from .client import Client
 
 __all__ = ["Connector", "connect"]
 
-# A loop has only weak references to its tasks.
+# The tasks of running callbacks. They are kept here, because a loop has only weak references to its tasks.
 _listening: set[asyncio.Task[None]] = set()
 
 
@@ -56,7 +56,7 @@ class Call(Coroutine[Any, Any, Any]):
         raise TypeError("a call of tranca.aio needs `async with`")
 
     def __exit__(self, *_: object) -> None:
-        """Without it, `with` would not reach the error of `__enter__`."""
+        """Does nothing. Without this method, `with` would not reach the error of `__enter__`."""
 
     async def __aenter__(self) -> Any:
         is_entering.set(True)

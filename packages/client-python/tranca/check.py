@@ -76,7 +76,7 @@ _NEED_DIALECT = ("autocommit", "lost", "shared")
 
 
 class _Unknown(Exception):
-    """This database or driver cannot have the case."""
+    """Raised if this database or driver cannot have the case."""
 
 
 class _Cases:
@@ -161,7 +161,7 @@ class _Cases:
 
     @contextmanager
     def _own(self) -> Iterator[Connection]:
-        """As the settler takes it."""
+        """Takes a connection in the way that the settler does."""
         with self._source.lease() as connection:
             self.table.guard(connection)
             with time_limit(connection):
@@ -181,7 +181,7 @@ class _Cases:
 
     @contextmanager
     def _open(self, row: Row) -> Iterator[Attempt]:
-        """A transaction has the row during the block, and rolls back."""
+        """Keeps the row in an open transaction during the block, and then rolls back."""
         with self._attempt() as attempt:
             _expect(attempt.use(row) is not None, True)
             yield attempt

@@ -104,7 +104,7 @@ def _waits_of(connection: Any) -> AbstractContextManager[None]:
 
 
 def _follow(connection: Any) -> OpenNumbers:
-    """Each event comes before its statement."""
+    """Listens to the transactions of a connection. SQLAlchemy fires each event before its statement."""
     numbers = OpenNumbers()
     # For each open savepoint that was set since the first draw: how many numbers there were.
     counts: list[int] = []
@@ -115,7 +115,8 @@ def _follow(connection: Any) -> OpenNumbers:
             check_locks(connection, numbers.kept)
 
     def on_prepare(connection: Any, *_: object) -> None:
-        """Another connection may commit a prepared transaction, so only the table knows its end."""
+        """Hands the numbers to the settler at a two-phase commit. Another connection may commit a prepared transaction, so only
+        the table knows its end."""
         try:
             on_commit(connection)
         finally:

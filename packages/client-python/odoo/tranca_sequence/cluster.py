@@ -41,7 +41,7 @@ def link_to(database: str, settings: Settings, namespace: str) -> Link:
     if link is not None and link.settings == settings:
         return link
     if link is not None and _links.pop(key, None) is not None:
-        # Requests of other threads may still be using it.
+        # Close the old connector later, because requests of other threads may still be using it.
         closer = threading.Timer(2 * PATIENCE_MS / 1000, link.connector.close)
         closer.daemon = True
         closer.start()

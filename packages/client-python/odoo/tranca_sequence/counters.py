@@ -17,7 +17,7 @@ from .snapshot import newest_snapshot
 
 # Odoo's numbers are integers of 32 bits.
 WIDTH = 10
-# Longer than a draw waits for a cluster that is down.
+# The longest wait for the lock of a hand-over. It is longer than a draw waits for a cluster that is down.
 LOCK_TIMEOUT_S = 25
 # The first key of the advisory locks: "trnc".
 _LOCK_CLASS = 0x74726E63
@@ -35,7 +35,7 @@ _KEYS_IN_TRIGGERS = {
 
 class Key(NamedTuple):
     sequence_id: int
-    # 0: the sequence itself.
+    # The id of the date range, or 0 for the sequence itself.
     range_id: int = 0
 
 
@@ -61,7 +61,7 @@ def digits_of(value: int) -> str:
 
 
 def find(cr: Cursor, key: Key) -> Counter | None:
-    """As the transaction's snapshot has it."""
+    """Returns the counter as the transaction's snapshot has it."""
     return _read(cr, _FIND, key)
 
 
@@ -103,7 +103,7 @@ def store(cr: Cursor, key: Key, counter: Counter | None) -> None:
 
 
 def delete(cr: Cursor, key: Key) -> None:
-    """A sequence takes its date ranges with it."""
+    """Deletes the row of a counter. For a sequence, it also deletes those of its date ranges."""
     cr.execute("DELETE FROM tranca_counters WHERE sequence_id = %s AND %s IN (0, range_id)", tuple(key))
 
 

@@ -17,7 +17,7 @@ _logger = logging.getLogger(__name__)
 
 
 def next_number(record: Model) -> int | None:
-    """For a sequence or a date range. None: Odoo numbers it."""
+    """Draws the next number of a sequence or a date range. Returns None if Odoo numbers it."""
     env = record.env
     counter = counters.lock_shared(env.cr, record._tranca_key()) if record else None
     if counter is None:

@@ -19,7 +19,7 @@ from . import cluster, counters, native, settings, used_numbers
 from .library import tranca
 from .snapshot import newest_snapshot
 
-# With this, the whole name fits into the readable part of a key of `tranca_numbers`.
+# The limit for the label in a counter's name. With it, the whole name fits into the readable part of a key of `tranca_numbers`.
 LABEL_LENGTH_MAX = 30
 NUMBERS_SHOWN_MAX = 100
 
@@ -27,7 +27,7 @@ _logger = logging.getLogger(__name__)
 
 
 def lock(sequence: Model) -> None:
-    """Afterwards no other transaction has an open draw, and this one sees all date ranges."""
+    """Locks sequences for a hand-over. Afterwards no other transaction has an open draw, and this one sees all date ranges."""
     env, name = sequence.env, sequence.name
     try:
         with env.cr.savepoint(flush=False):
@@ -43,7 +43,7 @@ def records_of(sequence: Model) -> list[Model]:
 
 
 def to_tranca(records: list[Model]) -> None:
-    """The caller has the `lock`, or has just created the records."""
+    """Moves the counting to Tranca. The caller must have the `lock`, or have just created the records."""
     for record in records:
         env, sequence, key = record.env, record._tranca_sequence(), record._tranca_key()
         if sequence.number_increment < 1 or (number := native.stop(record)) < 0:
@@ -56,7 +56,8 @@ def to_tranca(records: list[Model]) -> None:
 
 
 def to_odoo(records: list[Model]) -> None:
-    """The caller has the `lock` of their sequences. The table has each committed number, so this works without the cluster."""
+    """Moves the counting back to Odoo. The caller must have the `lock` of the records' sequences. The table has each committed
+    number, so this works without the cluster."""
     reports: dict[int, list[str]] = {}
     is_reachable = True
     for record in records:
