@@ -19,6 +19,8 @@ def _pack(out, value):
     if type(value) is str and len(value) < 32 and value.isascii():
         out.append(0xA0 | len(value))
         out += value.encode()
+    elif isinstance(value, (list, tuple)):
+        _pack_array(out, value)
     elif value is None:
         out.append(0xC0)
     elif value is True or value is False:
@@ -34,19 +36,6 @@ def _pack(out, value):
     elif isinstance(value, (bytes, bytearray)):
         _pack_head(out, len(value), None, (0xC4, 0xC5, 0xC6))
         out += value
-    elif isinstance(value, (list, tuple)):
-        _pack_head(out, len(value), (0x90, 16), (None, 0xDC, 0xDD))
-        for item in value:
-            # Most fields of a request are absent, small numbers or short texts. They are packed here, which saves a call.
-            if item is None:
-                out.append(0xC0)
-            elif type(item) is str and len(item) < 32 and item.isascii():
-                out.append(0xA0 | len(item))
-                out += item.encode()
-            elif type(item) is int:
-                _pack_integer(out, item)
-            else:
-                _pack(out, item)
     elif isinstance(value, dict):
         _pack_head(out, len(value), (0x80, 16), (None, 0xDE, 0xDF))
         for key, item in value.items():
@@ -54,6 +43,24 @@ def _pack(out, value):
             _pack(out, item)
     else:
         raise TypeError(f"not a plain value: {type(value).__name__}")
+
+
+def _pack_array(out, items):
+    if len(items) < 16:
+        out.append(0x90 | len(items))
+    else:
+        _pack_head(out, len(items), None, (None, 0xDC, 0xDD))
+    for item in items:
+        # Most fields of a request are absent, numbers or short texts. They are packed here, which saves a call.
+        if item is None:
+            out.append(0xC0)
+        elif type(item) is str and len(item) < 32 and item.isascii():
+            out.append(0xA0 | len(item))
+            out += item.encode()
+        elif type(item) is int:
+            _pack_integer(out, item)
+        else:
+            _pack(out, item)
 
 
 def _pack_integer(out, value):

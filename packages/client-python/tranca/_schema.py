@@ -50,14 +50,17 @@ class Row:
 
     def write(self, values):
         _must_know(self.fields, values)
-        row = [_write(name, schema, values.get(name)) for name, schema in self.fields.items()]
+        row = [
+            value if (value := values.get(name)) is None or schema is PLAIN else _write(name, schema, value)
+            for name, schema in self.fields.items()
+        ]
         while row and row[-1] is None:
             row.pop()
         return row
 
     def read(self, row):
         return {
-            name: schema.read(value)
+            name: value if schema is PLAIN else schema.read(value)
             for (name, schema), value in zip(self.fields.items(), row)
             if value is not None
         }
