@@ -1140,7 +1140,7 @@ class PostgreSQL(Server):
                 tranca.sqlalchemy.draw(self.client, connection, self.nf)
                 return connection.connection.dbapi_connection
 
-        # The settler's thread would take the only connection of the engine.
+        # A check of the table would take the engine's only connection while the test uses it.
         with mock.patch.object(_table_check.TableCheck, "note", return_value=False):
             for post in (with_django, with_sqlalchemy):
                 self.warm_up(post)
