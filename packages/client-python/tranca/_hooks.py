@@ -5,8 +5,10 @@ from __future__ import annotations
 from collections.abc import Callable
 
 from ._dbapi import Connection, driver_of
+from ._drawn_number import DrawnNumber
 from ._mistakes import rolling_back
-from ._settler import RETRY_S, DrawnNumber
+from ._settle_limits import RETRY_S
+from ._settle_reports import wait_for_answer
 from .errors import TrancaError
 
 
@@ -18,7 +20,7 @@ class OpenNumbers:
         self._undone: list[DrawnNumber] = []
 
     def undo(self, count: int) -> None:
-        """A savepoint was rolled back. The transaction had this many numbers when it was set.
+        """Notes that a savepoint was rolled back. The transaction had `count` numbers when the savepoint was set.
 
         On an engine without ids of transactions, `verify` could take such a number for one of a lost transaction.
         """
@@ -28,7 +30,8 @@ class OpenNumbers:
         del self.kept[count:]
 
     def verify(self, roll_back: Callable[[], object]) -> None:
-        """It rolls back by itself: a framework that does not expect the error may commit when it turns autocommit on again."""
+        """Verifies all numbers before the COMMIT. After an error it rolls back by itself, because a framework that does not
+        expect the error may commit when it turns autocommit on again."""
         errors = []
         for number in self.kept:
             try:
@@ -40,7 +43,7 @@ class OpenNumbers:
                 raise errors[0]
 
     def confirm(self) -> None:
-        """The COMMIT has succeeded, and its connection is still taken."""
+        """Confirms the numbers after a successful COMMIT. The application must still hold the connection."""
         numbers, self.kept = self.kept, []
         for number in numbers:
             if number._drawn_in is None:
@@ -48,7 +51,7 @@ class OpenNumbers:
             connection, table = driver_of(number._drawn_in[0]), number._settler.table
             # No savepoint can come between `verify` and this COMMIT, so the table needs no second look.
             if table.has_committed(connection, number._row, number._is_kept):
-                number._settler.report(number, "used", may_ride=True)
+                number._settler.reports.report(number, "used", may_ride=True)
             number.settle_later(committed=True)
 
     def check_rollback(self, connection: Connection | None) -> None:
@@ -56,11 +59,11 @@ class OpenNumbers:
         numbers = [*self.kept, *self._undone]
         if connection is None or not numbers or not numbers[0]._settler.table.was_rollback_incomplete(connection):
             return
-        answers = [number._settler.report(number, None) for number in numbers if number.committed is None]
-        numbers[0]._settler.wait_for_answer(*answers)
+        answers = [number._settler.reports.report(number, None) for number in numbers if number.committed is None]
+        wait_for_answer(*answers)
 
     def settle(self, has_ended: bool, may_commit: bool = False, connection: Connection | None = None) -> None:
-        """For all that `confirm` has not taken.
+        """Settles all numbers that `confirm` has not taken.
 
         `may_commit`: the hook does not see how the transaction ends.
         `connection`: the driver's, if its COMMIT or ROLLBACK has succeeded. The numbers then return before the next draw.
@@ -71,7 +74,7 @@ class OpenNumbers:
         try:
             if connection is not None:
                 for settler in {number._settler for number in numbers}:
-                    settler.return_now(connection, [number for number in numbers if number._settler is settler])
+                    settler.direct.return_now(connection, [number for number in numbers if number._settler is settler])
         finally:
             for number in numbers:
                 number._settler.settle_soon(number, 0.0 if has_ended else RETRY_S[0])

@@ -12,6 +12,7 @@ from weakref import WeakValueDictionary
 from ._blocks import DrawnNumbers, gather_aborted, members_of
 from ._caller import Caller
 from ._dbapi import Connection, autocommit, driver_of, has_begun, is_autocommit, is_known_idle
+from ._drawn_number import DrawnNumber
 from ._driver_errors import is_write_refused
 from ._enclosing import KnownTransaction, enclosing, enter, must_hold_locks
 from ._epoch import Epoch
@@ -20,7 +21,8 @@ from ._mistakes import NotInTransaction, TransactionEnded, describe, nested_tran
 from ._opening import Opening
 from ._sequence import Sequence, sequence_of
 from ._server import is_file
-from ._settler import DrawnNumber, Settler
+from ._settle_reports import wait_for_answer
+from ._settler import Settler
 from ._steps import Future
 from ._table import BLOCK_MAX, Row, Table
 from ._threads import log
@@ -28,7 +30,7 @@ from ._transaction import Attempt
 from .errors import Refused, TrancaError
 from .owner import spec
 
-# After this time the number is in doubt. That does no harm to a transaction that has it and is still running.
+# The time after which a reserved number is in doubt. That does no harm to a transaction that has the number and is still running.
 RESERVATION_TTL_MS = 10_000
 # Each further number of one call adds this, for the time that its document takes.
 TTL_EACH_MS = 10
@@ -40,7 +42,7 @@ _inside: dict[int, tuple[int, int]] = {}
 
 
 class Transaction:
-    """What the block of `Numbers.transaction` gets."""
+    """The value that `with numbers.transaction() as tx` binds."""
 
     def __init__(self, numbers: Numbers, attempt: Attempt, is_borrowed: bool) -> None:
         self._numbers = numbers
@@ -51,7 +53,7 @@ class Transaction:
 
     @property
     def connection(self) -> Any:
-        """The driver's own connection. One of the pool serves another caller after the block."""
+        """The driver's own connection. If it comes from the pool, it serves another caller after the block."""
         if not self._is_open and not self._is_borrowed:
             raise TransactionEnded("connection")
         return self._attempt.connection
@@ -63,7 +65,7 @@ class Transaction:
         return self._numbers._draw(self.connection, self._attempt.use, sequence_of(sequence, options), after, self._drawn)
 
     def draw_many(self, sequence: Sequence | str, count: int, **options: Any) -> DrawnNumbers:
-        """Up to 10,000 numbers: all or none."""
+        """Draws up to 10,000 numbers: all or none."""
         if not self._is_open:
             raise TransactionEnded("draw")
         return self._numbers._draw_many(self.connection, self._attempt.use_many, sequence_of(sequence, options), count, self._drawn)
@@ -81,7 +83,7 @@ class Numbers:
 
     @property
     def _settler(self) -> Settler:
-        """Raises `database` if the database has not answered since `numbers()`."""
+        """The settler of the open table. Raises `database` if the database has not answered since `numbers()`."""
         return self._opening.settler or self._opening.finish()
 
     @property
@@ -92,15 +94,14 @@ class Numbers:
     def transaction(self, connection: Connection | None = None) -> Iterator[Transaction]:
         """Runs the `with` block in a database transaction, on `connection` or else on a connection that this method takes. It
         commits at the end of the block, or rolls back after an error. Then it settles (confirms or returns) the numbers that
-        the block drew. If no `connection` was given, a client that draws often may delay the confirmations, and send them to
-        the cluster together with its next request for a number.
+        the block drew. If no `connection` was given, the client may delay the confirmations for up to 100 ms. It then sends
+        them together with its next request for a number, or with the release of an enclosing lock.
 
         with numbers.transaction() as tx:
             number = tx.draw("invoice")
             tx.connection.execute("INSERT INTO invoice VALUES (?)", (number.text,))
         """
         answers: list[Future] = []
-        settler = self._settler
         try:
             with ExitStack() as stack:
                 attempt = self._enter(stack, connection)
@@ -121,7 +122,7 @@ class Numbers:
                     raise
                 self._settle(transaction, stack, answers)
         finally:
-            settler.wait_for_answer(*answers)
+            wait_for_answer(*answers)
 
     def draw(self, connection: Connection, sequence: Sequence | str, after: str | None = None, **options: Any) -> DrawnNumber:
         """Draws a number inside a transaction that the application or its framework has begun. Call `number.verify()` before
@@ -187,7 +188,7 @@ class Numbers:
     def _enter(self, stack: ExitStack, connection: Connection | None) -> Attempt:
         me, is_borrowed = (threading.get_ident(), self._table.database), connection is not None
         if connection is None:
-            # It would wait for a second connection while it holds one.
+            # A nested transaction would wait for a second connection while its thread holds one.
             if me in _inside.copy().values():
                 raise nested_transaction()
             connection = stack.enter_context(self._source.lease())
@@ -207,7 +208,8 @@ class Numbers:
         return Attempt(self._table, connection, is_borrowed)
 
     def _has_open_draw(self, connection: Connection, key: int) -> bool:
-        """A COMMIT would then store that number before its document."""
+        """Returns True if the connection's open transaction has a number from `draw`. A COMMIT would store that number before its
+        document."""
         number = self._latest.get(key)
         drawn_in = None if number is None else number._drawn_in
         if drawn_in is None:
@@ -216,13 +218,13 @@ class Numbers:
         return bool(state.is_inside) and state.transaction == drawn_in[1]
 
     def _settle(self, transaction: Transaction, stack: ExitStack, answers: list[Future]) -> None:
-        """It never has two connections at a time."""
+        """Settles the numbers of an ended transaction. It never holds two connections at a time."""
         attempt, connection = transaction._attempt, transaction._attempt.connection
         may_return = False
         reported: list[DrawnNumber] = []
         for number in transaction._drawn:
             if number._row in attempt.committed:
-                answers.append(self._settler.report(number, "used", may_ride=not transaction._is_borrowed))
+                answers.append(self._settler.reports.report(number, "used", may_ride=not transaction._is_borrowed))
             elif number._drawn_in is not None:
                 may_return = True
             number._drawn_in = None
@@ -243,17 +245,17 @@ class Numbers:
                     if outcome == "aborted":
                         number._find_cause(connection)
                     if outcome == "aborted" and not number._is_uncommitted:
-                        self._settler.check_table(connection)
-                    answers.append(self._settler.report(number, outcome))
+                        self._settler.reports.check_table(connection)
+                    answers.append(self._settler.reports.report(number, outcome))
                     reported.append(number)
         except Exception as error:  # For the other numbers the settler tries again, and reports its error.
             refused = [number for number in transaction._drawn if number.committed is None and number._note_refusal(error)]
-            answers.extend(self._settler.report(number, "aborted") for number in refused)
+            answers.extend(self._settler.reports.report(number, "aborted") for number in refused)
         for number in transaction._drawn:
             if number._row in attempt.lost and number.committed is None and not number._is_lost:
-                answers.append(self._settler.report(number, None))
+                answers.append(self._settler.reports.report(number, None))
             elif number not in reported:
-                self._settler.announce(number)
+                self._settler.reports.announce(number)
                 number.settle_later()
 
     def _draw(
@@ -264,8 +266,9 @@ class Numbers:
         after: str | None,
         drawn: list[DrawnNumber],
     ) -> DrawnNumber:
-        """`drawn` gets each number that must be settled, also if this call fails."""
-        self._settler.wait_for_returns(sequence)
+        """Reserves a number and writes its row with `use`. `drawn` gets each number that must be settled, also if this call
+        fails."""
+        self._settler.returns.wait(sequence)
         if after is not None:
             self._settle_after(sequence, after)
         for _ in range(SKIPS_MAX):
@@ -281,17 +284,18 @@ class Numbers:
                 transaction = use(number._row)
             except Exception as error:
                 if getattr(error, "code", "") == "wrongDatabase":
-                    self._settler.look_at_database()
+                    self._settler.batches.look_at_database()
                 if is_write_refused(error, self._table.dialect):
                     self._give_back([drawn.pop()])
                 raise
             if transaction is None:
-                # Emergency mode, or the cluster before a restore, has used it. Or this process slept and was shut out.
+                # Skip the number. Emergency mode, or the cluster before a restore, has used it. Or this process slept, and a
+                # tombstone has shut it out.
                 continue
             if not is_late:
                 number._drawn_in = (connection, transaction)
                 return number
-            # The insert has shown that no document has it.
+            # The insert has shown that no document has the number, so it can become a gap.
             self._table.delete_row(connection, number._row)
             drawn.pop()
             self._declare_gap(number, f"outOfOrderAfter: {after}")
@@ -306,10 +310,11 @@ class Numbers:
         count: int,
         drawn: list[DrawnNumber],
     ) -> DrawnNumbers:
-        """`drawn` gets each block or number that must be settled, also if this call fails."""
+        """Reserves `count` numbers and writes their rows with `use`. `drawn` gets each block or number that must be settled, also
+        if this call fails."""
         if isinstance(count, bool) or not isinstance(count, int) or not 0 <= count <= COUNT_MAX:
             raise TrancaError(*describe("badCount", repr(count)))
-        self._settler.wait_for_returns(sequence)
+        self._settler.returns.wait(sequence)
         size = BLOCK_MAX if self._table.dialect.use_many else 1
         blocks: dict[DrawnNumber, str] = {}
         left, skips = count, 0
@@ -325,7 +330,7 @@ class Numbers:
                         *companions, last = [reserved.pop(row) for row in rows]
                         last._companions, blocks[last] = companions, transaction
                         drawn.append(last)
-                        # Midnight does not divide the numbers of one call.
+                        # Keep the period of the first block, so that midnight does not divide the numbers of one call.
                         sequence = replace(sequence, period=last._counter["scope"]["period"] or None)
                 except Exception as error:
                     if is_write_refused(error, self._table.dialect):
@@ -336,7 +341,7 @@ class Numbers:
                 left, skips = left - len(rows), 0 if rows else skips + len(reserved)
         except BaseException as error:
             if getattr(error, "code", "") == "wrongDatabase":
-                self._settler.look_at_database()
+                self._settler.batches.look_at_database()
             # The application may swallow the error and commit. A transaction that takes no DELETE takes no COMMIT either.
             with suppress(Exception):
                 for block in blocks:
@@ -347,7 +352,7 @@ class Numbers:
         return DrawnNumbers(self._settler, list(blocks))
 
     def _reserve(self, sequence: Sequence, after: str | None, count: int = 1, ttl_ms: int = RESERVATION_TTL_MS) -> list[DrawnNumber]:
-        """From one to `count` numbers."""
+        """Reserves at least one number, and at most `count`."""
         must_hold_locks()
         fields = {**sequence._draw_fields, "ttlMs": ttl_ms, "database": self._table.database, "count": count if count > 1 else None}
         try:
@@ -382,8 +387,9 @@ class Numbers:
         return self._session.request("sequence.reserve", fields)
 
     def _settle_after(self, sequence: Sequence, after: str) -> None:
-        """The caller has the application's lock, so the holders of larger numbers have lost theirs. Their numbers come first."""
-        found = self._settler.open_numbers(prefix=sequence.name, reserved=True)
+        """Settles the open numbers that are larger than `after`, so that they are reissued first. The caller has the
+        application's lock, so their holders have lost it."""
+        found = self._settler.rounds.open_numbers(prefix=sequence.name, reserved=True)
         numbers = [number for entry, number in found if sequence._includes(entry) and number.value > after]
         if is_file(self._table.dialect):
             # The caller's lock covers the whole file, so further attempts would fail as the first one.
@@ -395,14 +401,15 @@ class Numbers:
             log.warning("number %s of %r is still open, and becomes a gap if it comes back too late", passed.text, sequence.name)
 
     def _give_back(self, numbers: list[DrawnNumber]) -> None:
-        """No table can decide about these numbers, and none has to: they have no rows, and the application never got them."""
+        """Returns numbers whose rows the database has refused. The table need not decide: they have no rows, and the application
+        never got them."""
         *companions, last = numbers
         last._companions, last._is_uncommitted, last._evidence = companions, True, "writeRefused"
-        self._settler.wait_for_answer(self._settler.report(last, "aborted"))
+        wait_for_answer(self._settler.reports.report(last, "aborted"))
 
     def _declare_gap(self, number: DrawnNumber, reason: str) -> None:
         number._is_uncommitted = True
-        self._settler.report(number, "aborted")
+        self._settler.reports.report(number, "aborted")
         try:
             self._session.request("sequence.gap", {**number._counter, "from": number.value, "to": number.value, "reason": reason})
         except Refused as error:
@@ -418,7 +425,8 @@ def _must_be_connection(connection: object) -> None:
 
 
 def _must_have_rolled_back(transaction: Transaction, error: BaseException) -> None:
-    """DDL in MySQL commits what came before it. The caller would believe that its error has undone the number."""
+    """Raises `transactionLost` if a number was committed in spite of `error`. DDL in MySQL commits what came before it, and the
+    caller would believe that its error has undone the number."""
     attempt = transaction._attempt
     is_unexpected = not attempt.may_have_committed and not attempt.lost and isinstance(error, Exception)
     if is_unexpected and any(number.committed for number in transaction._drawn):
