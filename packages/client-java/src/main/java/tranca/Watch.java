@@ -59,7 +59,7 @@ public final class Watch implements Iterator<Map<String, Object>>, Iterable<Map<
 
   /** Waits until a leader has started the watch. */
   Watch(Session session, DialOptions dialing, Map<String, Object> filters, Long fromRevision, long patienceMs) {
-    this.members = session.members;
+    this.members = session.members();
     this.cluster = session.cluster();
     this.dialing = dialing;
     this.filters = filters;
