@@ -8,6 +8,7 @@ import java.lang.reflect.Field;
 import java.lang.reflect.Proxy;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -57,6 +58,26 @@ public final class ConfirmationsTest {
   }
 
   @Test
+  public void aSeatALockAndADocumentCostFourRaftEntriesAtAnyPace() throws Exception {
+    open();
+    Owner maria = busy.owner("maria");
+    Seat seat = new Seat(maria.session, null, "product", Long.getLong("product"), Map.of("user", "maria"));
+    int count = 100;
+    for (long pauseNs : List.of(0L, 2 * Confirmations.WAIT_NS)) {
+      long first = lastRaftIndex();
+      for (int at = 0; at < count; at++) {
+        nowNs.addAndGet(pauseNs);
+        seat.acquire(Duration.ofMinutes(30));
+        maria.withLock(LockRequest.of("order/17"), lock -> post("nf"));
+      }
+      // The tolerance is for the entries that the member writes meanwhile for its clock and for other sessions.
+      assertEquals(4, (lastRaftIndex() - first) / (double) count, 0.1);
+    }
+    assertEquals("confirmed", state(other, "000201"));
+    seat.release();
+  }
+
+  @Test
   public void theSessionReadsItsOwnAndABorrowedConnectionWaits() throws Exception {
     open();
     assertEquals("confirmed", state(busy, post("nf")));
@@ -87,16 +108,16 @@ public final class ConfirmationsTest {
     Confirmations all = new Confirmations(entered::add, nowNs::get);
     Map<String, Object> number = Map.of("owner", "maria", "name", "nf", "scope", Map.of(), "value", "1", "id", 1L);
     Map<String, Object> asked = Map.of("owner", "maria", "name", "nf", "database", 7L);
-    assertNull(all.admit(number));
+    assertNull(all.admit(number, false));
     all.accept(new Pending(RESERVE, asked));
-    all.accept(all.admit(number));
+    all.accept(all.admit(number, false));
     Pending draw = new Pending(RESERVE, asked);
     all.accept(draw);
     entered.clear();
     answer.accept(draw);
     all.advance();
     assertEquals(List.of("sequence.confirm"), operations());
-    assertNotNull(all.admit(number));
+    assertNotNull(all.admit(number, false));
     all.end(new ClosedException());
   }
 
@@ -139,6 +160,10 @@ public final class ConfirmationsTest {
 
   private String next(Numbers.Draw draw, String name) throws SQLException {
     return draw.next(busy.owner("maria"), Sequence.named(name).gapless(6)).text();
+  }
+
+  private long lastRaftIndex() {
+    return (Long) Fields.of(other.request("status", Map.of()).get("status")).get("lastIndex");
   }
 
   private List<String> operations() {

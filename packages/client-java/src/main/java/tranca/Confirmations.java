@@ -16,8 +16,9 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
- * The confirmations of a busy session, for which no caller waits. The next draw of their counter carries them, so a document costs
- * one command. If this process dies first, the table `tranca_numbers` has the same facts.
+ * The confirmations of numbers for which no caller waits. Each one waits for the session's next request, so that it
+ * needs no Raft entry of its own. A draw from the same counter carries it. Any other request, such as the release of a
+ * lock, leaves in one write with it. If this process dies first, the table `tranca_numbers` still records the commit.
  *
  * <p>The session itself never sees the delay: its other commands leave after them, and its reads wait for their answers.
  *
@@ -54,10 +55,15 @@ final class Confirmations {
     committedNs = clock.getAsLong() - WAIT_NS;
   }
 
-  /** The request for the session. Null: no draw is expected, or too many are open, so the caller confirms the number. */
-  Pending admit(Map<String, Object> fields) {
+  /**
+   * Returns a confirmation that may wait for the session's next request. Returns null if no such request is expected,
+   * or if too many confirmations are open. The caller must then confirm the number itself.
+   *
+   * @param isInsideLock true if the caller holds a lock of this session, so that its release is expected
+   */
+  Pending admit(Map<String, Object> fields, boolean isInsideLock) {
     committedNs = clock.getAsLong();
-    if (!isBusy || open.size() >= OPEN_MAX) return null;
+    if (!(isBusy || isInsideLock) || open.size() >= OPEN_MAX) return null;
     Pending confirmation = new Pending("sequence.confirm", fields);
     open.add(confirmation);
     confirmation.answer.whenComplete((result, error) -> open.remove(confirmation));
@@ -67,6 +73,7 @@ final class Confirmations {
   /** Enters a request of a caller, now or later. */
   void accept(Pending pending) {
     if (open.contains(pending)) {
+      exitHook.add();
       waiting.put(pending, clock.getAsLong() + WAIT_NS);
       return;
     }

@@ -90,10 +90,10 @@ final class LeaderLink implements Line.Receiver {
     return ((List<?>) line.welcome.getOrDefault("features", List.of())).contains(feature);
   }
 
-  /** Sends a request to the leader, which then owes an answer. */
-  void send(byte[] frame) {
+  /** Sends requests to the leader in one write. The leader then owes an answer. */
+  void send(List<byte[]> frames) {
     silence.begin();
-    line.send(frame);
+    line.sendTogether(frames);
   }
 
   /** Shows the leader the last mark that this process got from the cluster: see {@link Marks}. */

@@ -65,7 +65,8 @@ final class Line {
   }
 
   static final int CONNECT_TIMEOUT_MS = 2_000;
-  private static final byte[] END = new byte[0];
+  /** The entry of the send queue that ends the writing thread. It is compared by identity. */
+  private static final List<byte[]> END = List.of(new byte[0]);
   private static final byte[] PING_FRAME = frame(List.of(PING, 0));
 
   final String address;
@@ -81,7 +82,7 @@ final class Line {
   private final Socket transport;
   private final Socket socket;
   private final DataInputStream in;
-  private final BlockingQueue<byte[]> unsent = new LinkedBlockingQueue<>();
+  private final BlockingQueue<List<byte[]>> unsent = new LinkedBlockingQueue<>();
   private final AtomicBoolean hasWriter = new AtomicBoolean();
 
   private Line(
@@ -270,26 +271,31 @@ final class Line {
   private void writeAll() throws IOException, InterruptedException {
     OutputStream out = new BufferedOutputStream(socket.getOutputStream(), 65_536);
     while (true) {
-      byte[] next = unsent.poll();
+      List<byte[]> next = unsent.poll();
       if (next == null) {
         out.flush();
         next = unsent.take();
       }
       if (next == END) return;
-      out.write(next);
+      for (byte[] frame : next) out.write(frame);
     }
   }
 
-  /** Never waits: a thread writes. */
+  /** Queues a frame for the writing thread. It never waits. */
   void send(byte[] frame) {
-    unsent.add(frame);
+    sendTogether(List.of(frame));
+  }
+
+  /** Queues frames that leave in one write. The leader puts the commands that it reads together into one Raft entry. */
+  void sendTogether(List<byte[]> frames) {
+    unsent.add(frames);
     if (!hasWriter.getAndSet(true)) startWriter();
   }
 
   /** A connection that only stands by needs no thread for this: the socket has room for one ping at a time. */
   void ping() {
     try {
-      if (hasWriter.get()) unsent.add(PING_FRAME);
+      if (hasWriter.get()) unsent.add(List.of(PING_FRAME));
       else socket.getOutputStream().write(PING_FRAME);
     } catch (IOException error) {
       close();

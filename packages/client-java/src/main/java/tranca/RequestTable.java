@@ -139,11 +139,13 @@ final class RequestTable {
     return dueNs;
   }
 
-  /** Sends the queued requests. Call it only while the session is bound to a leader. */
+  /** Sends the queued requests in one write. Call it only while the session is bound to a leader. */
   void flush() {
     List<Long> due = new ArrayList<>(unsent);
     unsent.clear();
-    for (Long id : due) write(id);
+    List<byte[]> frames = new ArrayList<>();
+    for (Long id : due) addFrame(id, frames);
+    if (!frames.isEmpty()) link.send(frames);
   }
 
   /** Returns an id for a request that is sent with {@link #sendUnlisted}. */
@@ -153,7 +155,7 @@ final class RequestTable {
 
   /** Sends a request that is valid only on the current connection, such as `session.resume`. It is never repeated. */
   void sendUnlisted(Pending pending, long id) {
-    link.send(frameOf(pending, id, List.of()));
+    link.send(List.of(frameOf(pending, id, List.of())));
   }
 
   /**
@@ -181,7 +183,7 @@ final class RequestTable {
     busyUntilNs.clear();
   }
 
-  private void write(long id) {
+  private void addFrame(long id, List<byte[]> frames) {
     Pending pending = table.get(id);
     if (pending == null) return;
     // A member without the feature `calls` would ignore the fields of a lock call, and let a second call into the lock.
@@ -193,7 +195,7 @@ final class RequestTable {
     }
     List<Long> known = pending.isDetached ? List.of() : acks;
     if (!pending.isDetached) acks = new ArrayList<>();
-    link.send(frameOf(pending, id, known));
+    frames.add(frameOf(pending, id, known));
   }
 
   /** Returns the bytes of a request, and records that it is sent now. */

@@ -166,7 +166,8 @@ final class Session implements Caller {
 
   @Override
   public Pending confirmSoon(Map<String, Object> fields) {
-    Pending pending = confirmations.admit(fields);
+    boolean isInsideLock = Enclosing.locksOfThread().stream().anyMatch(lock -> lock.session == this);
+    Pending pending = confirmations.admit(fields, isInsideLock);
     if (pending != null && !inbox.post(() -> confirmations.accept(pending))) pending.answer.completeExceptionally(inbox.endError());
     return pending;
   }
