@@ -8,6 +8,7 @@ import static org.junit.Assert.assertTrue;
 import com.sun.net.httpserver.HttpServer;
 import java.io.DataInputStream;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
@@ -134,6 +135,19 @@ public final class ConnectorTest {
   }
 
   @Test
+  public void aCallThatWaitsForALockDoesNotWakeUp() throws Exception {
+    try (Connector fast = ClientTest.at(ADDRESS).connector(); Lock held = fast.owner("ana").lock("asleep")) {
+      Owner bia = fast.owner("bia");
+      assertEquals("held", codeOf(() -> bia.lock(Duration.ZERO, "asleep")));
+      long before = countWaitsOfThisThread();
+      assertEquals("timeout", codeOf(() -> bia.lock(Duration.ofNanos(5 * OutageDetector.PROBE_NS), "asleep")));
+      long waits = countWaitsOfThisThread() - before;
+      // One wait is for the answer. The thread may also wait briefly for the inbox.
+      assertTrue(waits + " waits", waits <= 3);
+    }
+  }
+
+  @Test
   public void anOutageDoesNotEndTheRequestForTheDurationOfALease() {
     Map<String, Object> to = Map.of("session", 1, "key", new byte[16], "request", new byte[16]);
     Pending lease = new Pending("lock.lease", Map.of("owner", "lease", "names", List.of("a"), "durationMs", HOUR.toMillis()));
@@ -202,6 +216,10 @@ public final class ConnectorTest {
       }
       ((Sessions) tranca.owner("ana").session).current().discard();
     }
+  }
+
+  private static long countWaitsOfThisThread() {
+    return ManagementFactory.getThreadMXBean().getThreadInfo(Thread.currentThread().getId()).getWaitedCount();
   }
 
   private static void signalMember(String signal) throws Exception {

@@ -1,8 +1,12 @@
 package tranca;
 
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -26,6 +30,23 @@ final class OutageDetector {
   private final CompletableFuture<?> opened;
   /** The latest wait for the cluster to open the session or to answer a probe (a test read). Null before the first wait. */
   private final AtomicReference<Awaited> latest = new AtomicReference<>();
+  private final Set<Waiter> waiters = ConcurrentHashMap.newKeySet();
+  /** The time of the next {@link #checkWaiting}. Only the session's thread uses it. */
+  private long dueNs;
+
+  /** A call that waits for its answer. */
+  private static final class Waiter {
+    final Pending pending;
+    final long sinceNs;
+    /** Completes with the request's answer, or with null if the call must fail because of an outage. */
+    final CompletableFuture<Map<String, Object>> outcome;
+
+    Waiter(Pending pending, long sinceNs) {
+      this.pending = pending;
+      this.sinceNs = sinceNs;
+      this.outcome = pending.answer.copy();
+    }
+  }
 
   private static final class Awaited {
     final CompletableFuture<?> answer;
@@ -55,6 +76,7 @@ final class OutageDetector {
     this.clock = clock;
     this.patienceNs = patienceNs;
     this.opened = opened;
+    this.dueNs = clock.getAsLong() + PROBE_NS;
     Awaited unanswered = before == null ? null : before.latest.get();
     if (unanswered != null && !unanswered.isAnswered()) latest.set(new Awaited(opened, unanswered.sinceNs, unanswered.untilDown));
   }
@@ -93,6 +115,42 @@ final class OutageDetector {
     latest.compareAndSet(null, new Awaited(opened, clock.getAsLong(), whole));
     Countdown untilDown = latest.get().untilDown;
     return untilDown.leftNs() > patienceNs ? whole : untilDown;
+  }
+
+  /**
+   * Waits for the answer to a request, and returns null if an outage ends the wait. The calling thread sleeps the whole
+   * time, because the session's thread watches the cluster for all waiting calls in {@link #checkWaiting}.
+   */
+  Map<String, Object> await(Pending pending, Wait wait)
+      throws ExecutionException, InterruptedException, TimeoutException {
+    Waiter waiter = new Waiter(pending, clock.getAsLong());
+    waiters.add(waiter);
+    try {
+      return wait.on(waiter.outcome);
+    } finally {
+      waiters.remove(waiter);
+    }
+  }
+
+  /** Probes the cluster if a call has waited for {@link #PROBE_NS}, and ends the waits if the cluster is down. */
+  void checkWaiting(long session, Consumer<Pending> submit) {
+    long nowNs = clock.getAsLong();
+    if (nowNs < dueNs) return;
+    long oldestNs = nowNs;
+    for (Waiter waiter : waiters) oldestNs = Math.min(oldestNs, waiter.sinceNs);
+    dueNs = oldestNs + PROBE_NS;
+    if (nowNs < dueNs) return;
+    maybeProbe(session, submit);
+    dueNs = clock.getAsLong() + PROBE_NS;
+    if (!isDown()) return;
+    for (Waiter waiter : waiters) {
+      if (mayLeave(waiter.pending)) waiter.outcome.complete(null);
+    }
+  }
+
+  /** Returns the time at which {@link #checkWaiting} next has work. */
+  long dueNs() {
+    return dueNs;
   }
 
   /**

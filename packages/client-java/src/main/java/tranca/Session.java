@@ -211,7 +211,8 @@ final class Session implements Caller {
   @Override
   public Map<String, Object> await(Pending pending, Wait wait) {
     try {
-      return outage != null && OutageDetector.mayFailFast(pending) ? awaitUnlessDown(pending, wait) : wait.on(pending.answer);
+      boolean isWatched = outage != null && OutageDetector.mayFailFast(pending);
+      return isWatched ? awaitUnlessDown(pending, wait) : wait.on(pending.answer);
     } catch (ExecutionException error) {
       throw causeOf(error);
     } catch (InterruptedException error) {
@@ -224,19 +225,12 @@ final class Session implements Caller {
     }
   }
 
-  private Map<String, Object> awaitUnlessDown(Pending pending, Wait wait) throws ExecutionException, InterruptedException, TimeoutException {
-    long leftNs = wait.limitNs;
-    for (long sinceNs = System.nanoTime(); leftNs > OutageDetector.PROBE_NS; leftNs = wait.limitNs - (System.nanoTime() - sinceNs)) {
-      try {
-        return wait.atMost(OutageDetector.PROBE_NS).on(pending.answer);
-      } catch (TimeoutException unanswered) {
-        outage.maybeProbe(number(), this::submit);
-        if (!outage.isDown() || !OutageDetector.mayLeave(pending)) continue;
-        inbox.post(() -> requests.abandon(pending));
-        throw unreachable(Map.of());
-      }
-    }
-    return wait.atMost(leftNs).on(pending.answer);
+  private Map<String, Object> awaitUnlessDown(Pending pending, Wait wait)
+      throws ExecutionException, InterruptedException, TimeoutException {
+    Map<String, Object> result = outage.await(pending, wait);
+    if (result != null) return result;
+    inbox.post(() -> requests.abandon(pending));
+    throw unreachable(Map.of());
   }
 
   /** The exception was made by another thread: this one's stack is what helps. */
@@ -349,6 +343,7 @@ final class Session implements Caller {
     holdings.expire(guarantee.elapsedNs());
     confirmations.advance();
     binding.tick(nowNs);
+    if (outage != null) outage.checkWaiting(number(), confirmations::accept);
     if (binding.isBound()) {
       requests.retryBusy(nowNs);
       addChecks(nowNs);
@@ -372,6 +367,7 @@ final class Session implements Caller {
     boolean isBound = binding.isBound();
     long dueNs = Math.min(deadline.dueNs(isBound), link.dueNs(isBound));
     dueNs = Math.min(dueNs, Math.min(binding.dueNs(), requests.dueNs()));
+    if (outage != null) dueNs = Math.min(dueNs, outage.dueNs());
     long nowNs = System.nanoTime();
     return nowNs + holdings.untilExpiryNs(guarantee.elapsedNs(), Math.min(dueNs - nowNs, confirmations.untilDueNs()));
   }
