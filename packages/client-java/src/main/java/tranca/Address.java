@@ -4,17 +4,17 @@ import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.List;
 
-/** Where a node listens: `host`, `host:port` or `[IPv6]:port`. */
+/** The address of a member: `host`, `host:port` or `[IPv6]:port`. */
 final class Address {
   private static final int PORT = 5555;
   private static final int MACHINES_MAX = 16;
 
-  /** Finds the machines behind a name. */
+  /** Looks up the IP addresses of a host name. */
   interface Resolver {
     InetAddress[] resolve(String host) throws UnknownHostException;
   }
 
-  /** Tests replace it. */
+  /** The resolver for all host names. It is a variable so that tests can replace it. */
   static volatile Resolver resolver = InetAddress::getAllByName;
 
   final String host;
@@ -25,7 +25,7 @@ final class Address {
     this.port = port;
   }
 
-  /** IllegalArgumentException: it is no address. */
+  /** Parses an address. Throws IllegalArgumentException if the text is malformed. */
   static Address parse(String text) {
     int colon = text.lastIndexOf(':');
     boolean hasPort = colon >= 0 && !text.endsWith("]");
@@ -50,7 +50,7 @@ final class Address {
     return host.equals("localhost") || (machine != null && machine.isLoopbackAddress());
   }
 
-  /** The IP address that `host` is; null for a name. A name is not looked up, since its answer may change. */
+  /** Parses `host` as an IP address. Returns null for a host name, which is never looked up here. */
   static InetAddress literal(String host) {
     if (!host.contains(":") && !host.matches("[0-9]+(\\.[0-9]+){1,3}")) return null;
     try {

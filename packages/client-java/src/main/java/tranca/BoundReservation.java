@@ -12,27 +12,36 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** A number that was reserved for a database: the values of its row there, and its name at the cluster. */
+/**
+ * A number that was reserved for a database. It has the values of the number's row in `tranca_numbers`, and it reports
+ * the number's outcome to the cluster.
+ */
 final class BoundReservation {
-  /** With these refusals, somebody else has settled the number before. */
+  /** The refusals which mean that another client has already settled the number. */
   private static final Set<String> SETTLED_BEFORE = Set.of("notReserved", "reservationLost");
-  /** How many numbers one request or statement has. */
+  /** The most numbers that one request or one SQL statement carries. */
   static final int BLOCK_MAX = 500;
 
   final long id;
   final String value;
-  /** The parameters of the statements. */
+  /** The number's row in `tranca_numbers`, as parameters for SQL statements. */
   final Map<String, Object> row;
-  /** What the database has said; null: nothing yet. */
+  /** Whether the number was committed, or null while that is unknown. */
   volatile NumberTable.Outcome outcome;
-  /** Numbers of the same counter that end as this one does, such as those whose rows the same statement has written. */
+  /**
+   * Other numbers of the same counter that share this number's outcome, for example because one statement wrote all
+   * their rows.
+   */
   volatile List<BoundReservation> companions = List.of();
-  /** Null: no caller has reported a COMMIT. */
+  /** The program's report that its COMMIT has succeeded, or null if there is no such report. */
   volatile ReportedCommit commit;
-  /** Null: this process has not drawn the number. */
+  /** The finder of the reason for a rollback. Null if another process drew the number. */
   volatile RollbackCause cause;
   private volatile boolean hasNoCommit;
-  /** Why the holder knows that no COMMIT has succeeded. With that, a number returns also after its table has gone back in time. */
+  /**
+   * The evidence that a rollback request gives for "no COMMIT has succeeded". With evidence, the cluster frees the
+   * number even if the database has lost recent transactions.
+   */
   private volatile String evidence = "notCommitted";
   private volatile boolean isAnnounced;
   private volatile boolean mayHaveDocument;
@@ -40,8 +49,8 @@ final class BoundReservation {
   private final Map<String, Object> fields;
 
   /**
-   * @param fields owner, name, scope with its period, value and id
-   * @param row as sequence.reserve and sequence.inDoubt give it
+   * @param fields the fields that name the number in requests: owner, name, scope with its period, value and id
+   * @param row the field `row` of an answer to `sequence.reserve` or `sequence.inDoubt`
    */
   BoundReservation(Caller session, Map<String, Object> fields, Map<String, Object> row) {
     this.session = session;
@@ -51,30 +60,38 @@ final class BoundReservation {
     this.row = Map.of("counter", row.get("counter"), "value", value, "reservation", id, "reservedMs", row.get("reservedMs"));
   }
 
-  /** Whether a draw from this sequence may get the number after it has returned. */
+  /**
+   * Returns true if the number belongs to a counter of this sequence, so that a draw from it may get the number again.
+   */
   boolean isOf(Sequence sequence) {
     return fields.get("name").equals(sequence.fields.get("name"))
         && fields.get("scope").equals(sequence.scopeIn(Fields.of(fields.get("scope")).get("period")));
   }
 
-  /** This process holds the number, and knows that no COMMIT of it has succeeded. */
+  /** Records that this process drew the number, and knows that no COMMIT has stored it. */
   void noteNoCommit() {
     hasNoCommit = true;
   }
 
-  /** Whether the number may return without a check of the table. */
+  /** Returns true if the number is certainly on no document, so that it may return without a check of the table. */
   boolean isUncommitted() {
     return hasNoCommit && !mayHaveDocument;
   }
 
-  /** After a failure of the table. If the database takes no writes, an uncommitted number returns without a tombstone. */
+  /**
+   * Handles an error of the database. If the database refuses all writes, an uncommitted number counts as aborted
+   * although its tombstone cannot be written.
+   */
   void noteFailure(Exception error, Dialect dialect) {
     if (outcome != null || !isUncommitted() || !DriverErrors.isWriteRefused(error, dialect)) return;
     evidence = "writeRefused";
     outcome = NumberTable.Outcome.ABORTED;
   }
 
-  /** The ids of an uncommitted number and its companions, if the table has not decided. It gives them only once. */
+  /**
+   * Returns the ids of this number and its companions if they are uncommitted and have no outcome yet. Later calls
+   * return an empty list, so the cluster hears of them once.
+   */
   List<Long> takeUnannounced() {
     if (outcome != null || !isUncommitted() || isAnnounced) return List.of();
     isAnnounced = true;
@@ -83,9 +100,13 @@ final class BoundReservation {
     return ids;
   }
 
-  /** Sends the outcome to the cluster. The result waits for the answer, so many reports can be on their way at a time. */
+  /**
+   * Sends the outcome to the cluster. Returns a task that waits for the answer, so that the caller can send many
+   * reports before it waits.
+   */
   Runnable report(long database) {
-    // That another document has the number says nothing about its companions. They go into doubt, and the table decides.
+    // If another document has this number, the outcome of its companions is still unknown. They are not reported, so
+    // they go into doubt and are settled later.
     List<BoundReservation> others = outcome == NumberTable.Outcome.USED_BY_ANOTHER ? List.of() : companions;
     if (outcome == NumberTable.Outcome.ABORTED) {
       Map<String, Object> why = isUncommitted() ? Map.of("database", database, "evidence", evidence) : Map.of("database", database);
@@ -96,7 +117,10 @@ final class BoundReservation {
     return start("confirm", Map.of(), others)::getAsBoolean;
   }
 
-  /** Leaves the confirmation of a used number to the next draw. False: {@link #report} must follow. */
+  /**
+   * Lets the session confirm a used number with its next request. Returns false if the caller must call
+   * {@link #report}.
+   */
   boolean confirmSoon(long database, Consumer<Exception> onError) {
     if (outcome != NumberTable.Outcome.USED || !companions.isEmpty()) return false;
     CommittedNumbers.OF_PROCESS.note(database, (String) row.get("counter"), value);
@@ -110,8 +134,8 @@ final class BoundReservation {
   }
 
   /**
-   * As {@link #report}, when only the table says that the number was not committed. The cluster keeps it in doubt if the table
-   * has gone back in time, so the outcome comes with the answer.
+   * Reports a number whose row is missing from the table, and returns a task that waits for the answer. The cluster
+   * keeps the number in doubt if the database has lost transactions, so that task sets the outcome.
    */
   Runnable reportMissing(long database) {
     BooleanSupplier isHeld = start("rollback", Map.of("database", database), companions);
@@ -120,7 +144,10 @@ final class BoundReservation {
     };
   }
 
-  /** The result waits for the answers, and says whether the cluster keeps the number in doubt. */
+  /**
+   * Sends the action for this number and `others`. The returned function waits for the answers, and returns true if the
+   * cluster keeps this number in doubt.
+   */
   private BooleanSupplier start(String action, Map<String, Object> why, List<BoundReservation> others) {
     Pending sent = startAlone(action, cause != null && action.equals("rollback") ? cause.addTo(why) : why);
     Supplier<List<Pending>> ofOthers = startTogether(action, why, others);
@@ -137,7 +164,10 @@ final class BoundReservation {
     return session.start("sequence." + action, asked);
   }
 
-  /** They share one request. Unless that settles them all, each one gets its own: the result has those. */
+  /**
+   * Sends the action for all `others` in one request. If that does not settle them all, each gets a separate request.
+   * The returned function waits for the first answer, and returns those separate requests.
+   */
   private Supplier<List<Pending>> startTogether(String action, Map<String, Object> why, List<BoundReservation> others) {
     if (others.isEmpty()) return List::of;
     List<Map<String, Object>> numbers = new ArrayList<>();
@@ -175,7 +205,10 @@ final class BoundReservation {
     }
   }
 
-  /** A document may have the number without its row. It stays in doubt until a person or `reconcile` decides. */
+  /**
+   * Tells the cluster that a document may have the number although its row is missing. The number then stays in doubt
+   * until a person or `reconcile` settles it.
+   */
   void leaveInDoubt(String document) {
     mayHaveDocument = true;
     Map<String, Object> asked = new HashMap<>(fields);

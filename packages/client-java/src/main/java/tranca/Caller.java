@@ -2,25 +2,28 @@ package tranca;
 
 import java.util.Map;
 
-/** What owners and numbers need of the cluster. One {@link Session} has it, and so have the {@link Sessions} of a connector. */
+/**
+ * The way in which owners and numbers send requests: through one {@link Session}, or through the {@link Sessions} of a
+ * connector.
+ */
 interface Caller {
-  /** The open session for a call. */
+  /** Returns the open session, and waits for one if necessary. */
   Session live(Wait wait);
 
-  /** Returns the session of the moment without a wait. It may not be open. */
+  /** Returns the current session without waiting. That session may not be open yet. */
   Session current();
 
-  /** Whether a call need not wait for a session. */
+  /** Returns true if a call can be sent without waiting for a session to open. */
   boolean isOpen();
 
   boolean hasEnded();
 
   Map<String, Object> request(String operation, Map<String, ?> fields);
 
-  /** Sends a request without a wait: {@link #await} gives its answer. */
+  /** Sends a request without waiting. Pass the result to {@link #await} to get the answer. */
   Pending start(String operation, Map<String, ?> fields);
 
-  /** Leaves a sequence.confirm to the next draw. Null: the caller must send it. */
+  /** Queues a `sequence.confirm` that leaves with the next request. Returns null if the caller must send it itself. */
   Pending confirmSoon(Map<String, Object> fields);
 
   Map<String, Object> await(Pending pending, Wait wait);

@@ -15,18 +15,18 @@ import javax.net.ssl.SSLPeerUnverifiedException;
  */
 final class CertificateNames {
   private static final String SUBJECT_ALT_NAME = "2.5.29.17";
-  /** The tags of dNSName and iPAddress in DER (RFC 5280, 4.2.1.6). */
+  /** The DER tags of the alternative names dNSName and iPAddress (RFC 5280, 4.2.1.6). */
   private static final byte DNS_NAME = (byte) 0x82;
   private static final byte IP_ADDRESS = (byte) 0x87;
 
   private CertificateNames() {}
 
-  /** @param certificate one whose chain was verified */
+  /** Throws unless the certificate has this name. The caller must have verified the certificate's chain. */
   static void verify(X509Certificate certificate, String name) throws SSLPeerUnverifiedException, UnknownHostException {
     InetAddress wanted = Address.literal(name);
     List<String> names = new ArrayList<>();
     byte[] extension = certificate.getExtensionValue(SUBJECT_ALT_NAME);
-    // An octet string around a sequence of names.
+    // The extension is a DER octet string that contains a sequence of names, so it is unwrapped twice.
     ByteBuffer list = ByteBuffer.wrap(extension == null ? new byte[0] : next(ByteBuffer.wrap(next(ByteBuffer.wrap(extension)))));
     while (list.hasRemaining()) {
       byte tag = list.get(list.position());
@@ -44,7 +44,7 @@ final class CertificateNames {
     throw new SSLPeerUnverifiedException("its certificate is for " + names + ", expected " + name);
   }
 
-  /** Reads one element of DER, and gives its content. */
+  /** Reads one DER element, and returns its content. */
   private static byte[] next(ByteBuffer der) throws SSLPeerUnverifiedException {
     der.get();
     int size = der.get() & 0xff;

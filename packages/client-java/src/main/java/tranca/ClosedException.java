@@ -1,6 +1,6 @@
 package tranca;
 
-/** The program has closed the client. */
+/** Thrown by a call on a client that the program has closed. */
 public final class ClosedException extends TrancaException {
   private static final long serialVersionUID = 1;
 

@@ -4,16 +4,16 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * For each counter, as the table names it, the largest number that this process knows to be committed. If cluster and database
- * both go back in time, only the clients know how far the counters had come.
+ * The largest number of each counter that this process knows to be committed. If both the cluster and the database are
+ * restored from backups, only the clients still know how far the counters had come.
  */
 final class CommittedNumbers {
-  /** It belongs to the process, so that it outlives each session. */
+  /** The one instance. It belongs to the process, so that it outlives each session. */
   static final CommittedNumbers OF_PROCESS = new CommittedNumbers();
 
   private static final int COUNTERS_MAX = 10_000;
 
-  /** By database and counter. The one that was used longest ago comes first, and is forgotten first. */
+  /** The largest number for each database and counter. When the map is full, it drops the least recently used entry. */
   private final Map<Map.Entry<Long, String>, String> largest = new LinkedHashMap<>(16, 0.75f, true);
 
   synchronized void note(long database, String counter, String value) {

@@ -20,12 +20,13 @@ import java.util.function.LongSupplier;
  * needs no Raft entry of its own. A draw from the same counter carries it. Any other request, such as the release of a
  * lock, leaves in one write with it. If this process dies first, the table `tranca_numbers` still records the commit.
  *
- * <p>The session itself never sees the delay: its other commands leave after them, and its reads wait for their answers.
+ * <p>The session itself never sees the delay: its other commands leave after the confirmations, and its reads wait
+ * for their answers.
  *
- * <p>It belongs to the session's thread. Any thread may call {@link #admit}.
+ * <p>Only the session's thread uses this class, but any thread may call {@link #admit}.
  */
 final class Confirmations {
-  /** How long a confirmation waits for the next draw of its counter. */
+  /** The longest time for which a confirmation waits for the session's next request. */
   static final long WAIT_NS = TimeUnit.MILLISECONDS.toNanos(100);
   /** How long a program that ends without `close` waits for its confirmations. */
   private static final long EXIT_MS = 2_000;
@@ -34,21 +35,21 @@ final class Confirmations {
   private final Consumer<Pending> enter;
   private final LongSupplier clock;
   private final Set<Pending> open = ConcurrentHashMap.newKeySet();
-  /** Each with the time at which it leaves alone. The oldest comes first. */
+  /** The confirmations that are held back, oldest first, each with the time at which it is sent alone. */
   private final Map<Pending, Long> waiting = new LinkedHashMap<>();
-  /** What each draw carries. */
+  /** For each unanswered draw, the confirmations that are attached to it. */
   private final Map<Pending, List<Pending>> carried = new LinkedHashMap<>();
-  /** Those that were sent alone, until their answers. */
+  /** The confirmations that were sent as separate requests and have no answer yet. */
   private final Set<Pending> sent = ConcurrentHashMap.newKeySet();
-  /** Each read with the answers to the confirmations that came before it. */
+  /** The reads that are held back. Each has a future that completes when all earlier confirmations are answered. */
   private final Deque<Map.Entry<Pending, CompletableFuture<Void>>> reads = new ArrayDeque<>();
   private volatile long committedNs;
-  /** The last draw came soon after a commit, so the next one is worth a wait. */
+  /** True if the last draw came soon after a commit. Another draw is then likely soon, so confirmations wait for it. */
   private volatile boolean isBusy;
   private final ExitHook exitHook =
       new ExitHook(() -> answersOf(open).orTimeout(EXIT_MS, TimeUnit.MILLISECONDS).exceptionally(any -> null).join());
 
-  /** @param enter gives a request its place in the order of the session */
+  /** @param enter adds a request to the session's table, from which it is sent */
   Confirmations(Consumer<Pending> enter, LongSupplier clock) {
     this.enter = enter;
     this.clock = clock;
@@ -70,7 +71,10 @@ final class Confirmations {
     return confirmation;
   }
 
-  /** Enters a request of a caller, now or later. */
+  /**
+   * Takes any request of the session. Holds back a confirmation from {@link #admit}, and a read that must follow
+   * confirmations. Passes all other requests on at once.
+   */
   void accept(Pending pending) {
     if (open.contains(pending)) {
       exitHook.add();
@@ -82,26 +86,27 @@ final class Confirmations {
       enter.accept(pending);
       return;
     }
-    // Also those that are carried: their draw may be refused, and a second confirmation does no harm.
+    // Confirmations that a draw already carries are sent too, because that draw may be refused. A duplicate
+    // confirmation is harmless.
     for (List<Pending> ofDraw : carried.values()) send(ofDraw);
     if (!waiting.isEmpty()) send(new ArrayList<>(waiting.keySet()));
     if (pending.operation.isCommand || sent.isEmpty()) enter.accept(pending);
     else reads.add(Map.entry(pending, answersOf(sent)));
   }
 
-  /** After the answers of a turn. */
+  /** Completes the confirmations whose draws were answered, and sends the confirmations and reads that are due. */
   void advance() {
     if (!carried.isEmpty()) carried.entrySet().removeIf(one -> land(one.getKey(), one.getValue()));
     while (untilDueNs() <= 0) send(List.of(waiting.keySet().iterator().next()));
     while (!reads.isEmpty() && reads.peek().getValue().isDone()) enter.accept(reads.remove().getKey());
   }
 
-  /** How long {@link #advance} has nothing to send. */
+  /** Returns the time until the oldest waiting confirmation is due, or Long.MAX_VALUE. */
   long untilDueNs() {
     return waiting.isEmpty() ? Long.MAX_VALUE : waiting.values().iterator().next() - clock.getAsLong();
   }
 
-  /** The session has ended. */
+  /** Fails all open confirmations and waiting reads, because the session has ended. */
   void end(TrancaException error) {
     for (Pending confirmation : open) confirmation.answer.completeExceptionally(error);
     for (Map.Entry<Pending, ?> read : reads) read.getKey().answer.completeExceptionally(error);
@@ -128,7 +133,10 @@ final class Confirmations {
     draw.write(loaded);
   }
 
-  /** False: the draw has no answer yet. */
+  /**
+   * Completes the confirmations that a draw has carried, or sends them again if it did not confirm them all. Returns
+   * false if the draw has no answer yet.
+   */
   private boolean land(Pending draw, List<Pending> taken) {
     if (!draw.answer.isDone()) return false;
     boolean isGranted = !draw.answer.isCompletedExceptionally();
@@ -151,7 +159,10 @@ final class Confirmations {
     return CompletableFuture.allOf(confirmations.stream().map(one -> one.answer).toArray(CompletableFuture<?>[]::new));
   }
 
-  /** A draw without a period means the current one. If that is another one, it confirms too few, and each is sent alone. */
+  /**
+   * Returns true if the draw probably uses the confirmation's counter. A draw without a period may turn out to be in a
+   * newer period. It then confirms nothing, and the confirmation is sent alone.
+   */
   private static boolean isSameCounter(Map<String, Object> confirmation, Map<String, Object> draw) {
     Map<String, Object> had = Fields.of(confirmation.get("scope"));
     Map<String, Object> asked = draw.get("scope") == null ? Map.of() : Fields.of(draw.get("scope"));

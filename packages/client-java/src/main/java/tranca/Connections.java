@@ -4,18 +4,24 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import javax.sql.DataSource;
 
-/** Ends a connection of a pool. To give it back is not enough: the pool turns autocommit on while a late statement may run. */
+/**
+ * Destroys a pooled connection. Returning it to the pool is not enough after a failed transaction: the pool turns
+ * autocommit on, so a late statement of that transaction would commit.
+ */
 final class Connections {
   private Connections() {}
 
-  /** After its ROLLBACK. H2 and SQLite ignore `abort`, so their connection only goes back. */
+  /**
+   * Destroys a connection that was rolled back. H2 and SQLite ignore `abort`, so their connection only returns to the
+   * pool.
+   */
   static void discard(DataSource pool, Connection connection, NumberTable table) {
     quietly(() -> connection.abort(Runnable::run));
-    // This method of HikariCP spares its warning, and works whatever SQLSTATE the driver gives a closed connection.
+    // HikariCP's `evictConnection` avoids a warning in its log, and works with any SQLSTATE for a closed connection.
     quietly(() -> {
       if (NumberTable.isBroken(connection)) pool.getClass().getMethod("evictConnection", Connection.class).invoke(pool, connection);
     });
-    // Otherwise a pool learns of the end only from a statement that fails.
+    // Other pools notice a dead connection only when a statement fails, so run one.
     quietly(() -> Place.of(table.on(connection)));
     quietly(connection::rollback);
     quietly(connection::close);
@@ -29,7 +35,7 @@ final class Connections {
     try {
       call.run();
     } catch (SQLException | ReflectiveOperationException | RuntimeException | AbstractMethodError expected) {
-      // The connection has ended, or its driver or pool lacks the method.
+      // The connection is already closed, or its driver or pool lacks the method.
     }
   }
 }

@@ -33,7 +33,7 @@ public final class Connector implements AutoCloseable {
 
   private final Sessions sessions;
   private final String namespace;
-  /** Null: there is none. */
+  /** The emergency gateway, or null if the connector has none. */
   private final EmergencyGateway gateway;
   private final Function<Session, Tranca> clientOf;
   private final Mutex.Entries mutexes = new Mutex.Entries();
@@ -46,7 +46,7 @@ public final class Connector implements AutoCloseable {
     this.clientOf = clientOf;
   }
 
-  /** A session is open. */
+  /** Returns true if a session is open now. */
   public boolean isConnected() {
     return sessions.isOpen();
   }
@@ -88,42 +88,51 @@ public final class Connector implements AutoCloseable {
     return new Locker(sessions, owner, Locker.Holder.ONLY_CALL).runBlock(request, work);
   }
 
-  /** A user or thread. Each of its calls uses the session of that moment. */
+  /**
+   * Returns the owner with this name, such as a user or a thread. Each of its calls uses the session that is open then.
+   */
   public Owner owner(String name) {
     return new Owner(sessions, gateway, name);
   }
 
-  /** As {@link Tranca#lockLease}. */
+  /** Returns a lock that is held for a time, even after this process ends: see {@link Tranca#lockLease}. */
   public LockLease lockLease(String... names) {
     return new LockLease(sessions, namespace, names);
   }
 
-  /** As {@link Tranca#mutex}. */
+  /** Returns a cluster-wide lock with the interface of a Java lock: see {@link Tranca#mutex}. */
   public Mutex mutex(String name) {
     return new Mutex(sessions, mutexes, name);
   }
 
-  /** As {@link Tranca#numbers(DataSource)}. It opens without the cluster or the database, and settles numbers until the connector is closed. */
+  /**
+   * Returns the gapless numbers of a database, as {@link Tranca#numbers(DataSource)} does. This call also succeeds
+   * while the cluster or the database is down. The object settles numbers until the connector is closed.
+   */
   public Numbers numbers(DataSource source) throws SQLException {
     return numbers(source, Tranca::logSettling);
   }
 
-  /** @param onError hears why a number could not be settled yet. It is tried again, so this is for the log. */
+  /**
+   * Returns the gapless numbers of a database, with a listener for errors of the background work.
+   *
+   * @param onError gets each error that delays the settling of a number. The library retries, so only log it.
+   */
   public Numbers numbers(DataSource source, Consumer<Exception> onError) throws SQLException {
     return new Numbers(sessions, source, onError);
   }
 
-  /** As {@link Tranca#request}. */
+  /** Sends any request of the protocol in the current session: see {@link Tranca#request}. */
   public Map<String, Object> request(String operation, Map<String, ?> fields) {
     return sessions.request(operation, fields);
   }
 
-  /** The session of the moment, for example for a watch. Do not keep it, and do not close it. */
+  /** Returns the current session, for example to start a watch. Do not keep it, and do not close it. */
   public Tranca client() {
     return clientOf.apply(sessions.live(Wait.INTERRUPTIBLE));
   }
 
-  /** Ends the session, and opens no other. */
+  /** Ends the session, and stops the connector from opening another one. */
   @Override
   public void close() {
     ReportedCommit.finish(sessions);

@@ -15,9 +15,11 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The operations, events, causes and limits of the protocol. They are read from `contract.txt`, which is made from the
- * schemas of the protocol: a line for each, and in it `(fields)` for a row, `{fields}` for a map, `[item]` for a list,
- * `&lt;word|word&gt;` for a word that stands as its place, and `#(name code (fields),...)` for one of several rows.
+ * The operations, events, causes and limits of the protocol. They are read from `contract.txt`, which is generated from
+ * the protocol's schemas and has one line for each.
+ *
+ * <p>In that file, `(fields)` is a row, `{fields}` is a map, and `[item]` is a list. `&lt;word|word&gt;` is a word that
+ * is sent as its index, and `#(name code (fields),...)` is one of several rows.
  */
 final class Contract {
   static final Contract PROTOCOL = load();
@@ -50,13 +52,16 @@ final class Contract {
 
   final Map<String, Long> numbers = new HashMap<>();
   final Map<Long, Event> events = new HashMap<>();
-  /** Refusals of a node: it has not done the request, and they prove nothing about the session. */
+  /**
+   * The causes with which a member refuses a request without executing it. Such a refusal does not prove that the
+   * session lives.
+   */
   final Set<String> nodeCauses = new HashSet<>();
   private final Map<String, Operation> operations = new HashMap<>();
 
   private Contract() {}
 
-  /** IllegalArgumentException: there is no such operation. */
+  /** Returns the operation with this name. Throws IllegalArgumentException if there is none. */
   Operation operation(String name) {
     Operation operation = operations.get(name);
     if (operation == null) throw new IllegalArgumentException("'" + name + "' is no operation of the protocol");
@@ -93,7 +98,7 @@ final class Contract {
     else operations.put(name, new Operation(name, number, kind.equals("command"), line.row(), line.row()));
   }
 
-  /** Reads one line from left to right. */
+  /** A parser for one line of `contract.txt`. */
   private static final class LineReader {
     private final String text;
     private int at = 0;
@@ -102,7 +107,7 @@ final class Contract {
       this.text = text;
     }
 
-    /** Up to the next sign that is no letter, digit or dot; a blank after it is skipped. */
+    /** Reads a run of letters, digits and dots, and skips one space after it. */
     String word() {
       int start = at;
       while (at < text.length() && (Character.isLetterOrDigit(text.charAt(at)) || text.charAt(at) == '.')) at++;

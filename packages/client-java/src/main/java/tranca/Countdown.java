@@ -8,9 +8,9 @@ import java.util.function.LongSupplier;
  * the cluster's answer may have arrived meanwhile and still be unread in the socket.
  */
 final class Countdown {
-  /** The longest time for which a call that waits leaves its countdown unread. */
+  /** The longest time that a waiting call may let pass between two readings of its countdown. */
   static final long READ_NS = TimeUnit.MILLISECONDS.toNanos(500);
-  /** A longer time between two readings means that this process was stalled. */
+  /** A longer gap between two readings of the countdown means that this process was stalled. */
   private static final long STALL_NS = 2 * READ_NS;
 
   private final LongSupplier clock;

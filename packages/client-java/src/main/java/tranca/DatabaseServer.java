@@ -4,7 +4,10 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
 
-/** What the client reads about a server before it writes there. A row that is written on a replica can stop its replication. */
+/**
+ * The facts that the client checks about a database server before it writes there. A row that is written on a replica
+ * can stop the replication.
+ */
 final class DatabaseServer {
   final String address;
   final String catalog;
@@ -17,20 +20,26 @@ final class DatabaseServer {
     catalog = row.get(2);
   }
 
-  /** A read-only server may let a privileged user write. */
+  /**
+   * Throws if the server is read-only. The client must check that itself, because such a server may still let a
+   * privileged user write.
+   */
   static DatabaseServer mustBeWritable(Statements sql) {
     DatabaseServer server = new DatabaseServer(sql);
     if (server.isReadOnly) throw Mistake.of("readOnly", server.address);
     return server;
   }
 
-  /** For a server that the table has not recorded. */
+  /** Throws if the server is read-only or a replica. It is used before `tranca_numbers` accepts a new server. */
   static void mustBePrimary(Statements sql) {
     DatabaseServer server = new DatabaseServer(sql);
     if (server.isReadOnly || read(sql, "isReplica", "0").get(0).equals("1")) throw Mistake.of("replica", server.address);
   }
 
-  /** A server that cannot be named fails the check, because it may be another one. */
+  /**
+   * Reads a text that identifies the database server and changes in a failover. If no such text can be read, the check
+   * of the table fails, because the server may be another one.
+   */
   static final class Timeline {
     private volatile boolean isHidden;
 
@@ -47,7 +56,10 @@ final class DatabaseServer {
     }
   }
 
-  /** Gives `unknown` if the engine has no such statement, or if this user or a hosted edition does not get an answer. */
+  /**
+   * Returns the first row of a statement. Returns `unknown` if the engine lacks the statement, or if it fails, for
+   * example for lack of a privilege.
+   */
   private static List<String> read(Statements sql, String key, String... unknown) {
     try {
       return sql.dialect.has(key) ? sql.select(key, Map.of()).get(0) : List.of(unknown);

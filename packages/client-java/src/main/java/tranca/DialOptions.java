@@ -3,13 +3,13 @@ package tranca;
 import java.nio.charset.StandardCharsets;
 import javax.net.ssl.SSLContext;
 
-/** What every connection of a client needs. */
+/** The settings that all connections of one client share: its name and its credentials. */
 final class DialOptions {
   final String client;
   final SSLContext tls;
   final String serverName;
   final String token;
-  /** The JDK could not compare the names of this cluster, and {@link CertificateNames} could. */
+  /** True once the JDK has rejected the cluster's certificate names and {@link CertificateNames} has accepted them. */
   volatile boolean hasOddNames;
 
   DialOptions(String client, SSLContext tls, String serverName, String token) {
@@ -23,7 +23,10 @@ final class DialOptions {
     }
   }
 
-  /** Also for addresses that a node has named. */
+  /**
+   * Throws if the token would travel to another machine without TLS. This also covers addresses that a member has
+   * named.
+   */
   void mustNotExpose(String address) {
     if (token != null && tls == null && !Address.parse(address).isLoopback()) {
       throw new IllegalArgumentException("a token for " + address + " is not sent without TLS");

@@ -14,19 +14,20 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * The statements for one database engine. They are read from `dialects.txt`, which is made from the dialects of the client for
- * TypeScript: their source says what each one does. A line is a key and a statement, and the key `name` begins a dialect.
+ * The SQL statements for one database engine. They are read from `dialects.txt`, which is generated from the dialects
+ * of the TypeScript client. Those sources explain each statement. A line has a key and a statement, and the key `name`
+ * begins a dialect.
  */
 final class Dialect {
   private static final Pattern PARAMETER = Pattern.compile("(?<!:):(\\w+)");
   private static final Pattern LIST = Pattern.compile("\\{(\\w+)\\}");
   private static final Pattern PLAIN = Pattern.compile("[\\w./#-]*");
-  /** In the order in which they are tried. */
+  /** All dialects, in the order in which the client tests whether a database speaks them. */
   static final List<Dialect> ALL = load();
-  /** For any engine that was not recognized. */
+  /** The dialect for any engine that is not recognized. */
   static final Dialect GENERIC = ALL.get(ALL.size() - 1);
 
-  /** A statement for JDBC, and the names of its question marks. */
+  /** A JDBC statement, and the name of the parameter for each of its question marks. */
   static final class Sql {
     final String text;
     final List<String> parameters = new ArrayList<>();
@@ -37,7 +38,7 @@ final class Dialect {
       text = found.replaceAll("?");
     }
 
-    /** A statement with a clause at its end. The clause has no parameters. */
+    /** Appends a clause without parameters to a statement. */
     Sql(Sql statement, Sql clause) {
       parameters.addAll(statement.parameters);
       text = statement.text + " " + clause.text;
@@ -52,14 +53,14 @@ final class Dialect {
   }
 
   /**
-   * A file of SQLite has no replica, so a read is never old. And a write on another connection fails each transaction that has read
-   * before it. So the library reads where it would write on a server.
+   * Returns true for SQLite, whose database is a file. It has no replica, so a read is never stale. Also, a write there
+   * fails every other transaction that has already read. So the library only reads where it would write on a server.
    */
   boolean isFile() {
     return name.equals("sqlite");
   }
 
-  /** None, if the engine needs none. */
+  /** Returns all statements with this key. The list is empty if the engine needs none. */
   List<Sql> all(String key) {
     return statements.getOrDefault(key, List.of());
   }
@@ -85,7 +86,7 @@ final class Dialect {
         .replaceAll(found -> found.group(1).equals("counter") ? counter : list.apply(items.get(found.group(1)))));
   }
 
-  /** Only texts that need no escaping are allowed. */
+  /** Returns a value as an SQL literal. Throws for a text that would need escaping. */
   private static String literal(Object value) {
     if (value instanceof Long) return value.toString();
     if (PLAIN.matcher((String) value).matches()) return "'" + value + "'";

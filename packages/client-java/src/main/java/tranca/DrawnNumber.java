@@ -10,35 +10,45 @@ import java.util.concurrent.CompletableFuture;
 
 /** A number whose row is in the application's transaction. See {@link Numbers}. */
 public final class DrawnNumber {
-  /** The time limit of a read on the caller's connection. After it, the settler asks the pool. */
+  /**
+   * The time limit, in seconds, for a read on the caller's connection. After it, the settler uses a pooled connection.
+   */
   private static final int LOOK_S = 1;
 
   final BoundReservation reservation;
-  /** The id of the transaction that has the row; null: the row was not written. */
+  /** The id of the transaction that has written the number's row, or null if the row was not written. */
   String transaction;
-  /** In a transaction of the library: no savepoint can take the row back. */
+  /** True if the row was written outside all savepoints, in a transaction that the library has begun. */
   boolean isOutermost;
-  /** A rollback to a savepoint has removed the row. */
+  /** True if a rollback to a savepoint has removed the number's row. */
   volatile boolean isTakenBack;
-  /** Null: the library has begun the transaction, or the server has no epoch. */
+  /**
+   * The state of the database server at the draw. Null if the library has begun the transaction, or if the server does
+   * not report it.
+   */
   volatile Epoch epoch;
-  /** Null: the library has begun the transaction, or the application never got the number. */
+  /**
+   * The application's connection of the draw. Null if the library has begun the transaction, or if the application
+   * never got the number.
+   */
   volatile HeldConnection held;
-  /** What was found just before the COMMIT. */
+  /** Whether the transaction still had the number's row just before the COMMIT. */
   volatile NumberTable.Kept kept = NumberTable.Kept.NO;
-  /** Null: this rollback is not counted yet. */
+  /**
+   * True if this number was rolled back so often that draws no longer wait for it. Null until this rollback is counted.
+   */
   private volatile Boolean keepsFailing;
   /** The locks inside which the number was drawn. */
   private final List<Lock> blocks = Enclosing.blocks();
   final Numbers numbers;
   private final Connection connection;
   private final Map<String, Object> result;
-  /** A document may have the number without its row, so the table cannot decide. */
+  /** True if the number was left in doubt, because a document may have it although its row is missing. */
   private volatile boolean isLeftInDoubt;
   /** True if `settleLater` has sent or queued the confirmation, and nobody has waited for the cluster's answer yet. */
   private volatile boolean isConfirmationUnanswered;
 
-  /** `result`: of sequence.reserve. */
+  /** @param result the cluster's answer to `sequence.reserve` */
   DrawnNumber(Numbers numbers, Connection connection, BoundReservation reservation, Map<String, Object> result) {
     this.numbers = numbers;
     this.connection = connection;
@@ -46,30 +56,32 @@ public final class DrawnNumber {
     this.result = result;
   }
 
-  /** What is printed: the prefix and the number. */
+  /** Returns the text to print on the document: the prefix and the number. */
   public String text() {
     return result.get("prefix") + value();
   }
 
-  /** The number without its prefix. */
+  /** Returns the number without its prefix. */
   public String value() {
     return reservation.value;
   }
 
-  /** The year, month or day of its counter; empty if the numbers never begin again. */
+  /** Returns the year, month or day of the number's counter. It is empty if the sequence never restarts. */
   public String period() {
     return (String) result.get("period");
   }
 
-  /** The number was issued before and was returned, so larger numbers may be on documents already. */
+  /** Returns true if the number was issued before and then returned. Larger numbers may already be on documents. */
   public boolean isReissued() {
     return Boolean.TRUE.equals(result.get("reissued"));
   }
 
   /**
-   * Call it just before the COMMIT, on the thread of the transaction. The code
-   * `transactionLost`: the transaction of the draw has ended or failed, so roll back. Do the same after `notHolder`: the lock of
-   * an enclosing `withLock` is lost.
+   * Checks that the transaction may commit this number. Call it just before the COMMIT, on the transaction's thread,
+   * and roll back if it throws.
+   *
+   * @throws TrancaException `transactionLost` if the transaction of the draw has ended or failed; `notHolder` if the
+   *     lock of an enclosing `withLock` is lost
    */
   public void verify() {
     verifyRow();
@@ -98,7 +110,7 @@ public final class DrawnNumber {
     throw lost;
   }
 
-  /** Null: the connection is in another transaction. */
+  /** Returns whether the transaction still has the row, or null if the connection is in another transaction now. */
   private NumberTable.Kept lookBeforeCommit(NumberTable table) throws SQLException {
     if (table.checksInOne()) return table.keepsRowIn(connection, transaction, reservation.row);
     boolean isSame = !table.hasTransactionIds() || table.isSameTransaction(connection, transaction);
@@ -106,9 +118,11 @@ public final class DrawnNumber {
   }
 
   /**
-   * Has the database asked what happened, and the cluster told. Call it after COMMIT or ROLLBACK, also if they failed. It waits
-   * at most five seconds, and one if it needs the pool and that has no free connection. It never throws, and may be called again.
-   * Without this call the number is settled about ten seconds after the draw.
+   * Finds out from the database whether the number was committed, and reports that to the cluster. Call it after the
+   * COMMIT or ROLLBACK, even if they failed. Without this call, the number is settled about ten seconds after the draw.
+   *
+   * <p>It waits at most five seconds, or one second if it needs a connection and the pool has none. It never throws,
+   * and it may be called again.
    */
   public Settlement settle() {
     if (isConfirmationUnanswered) {
@@ -119,23 +133,26 @@ public final class DrawnNumber {
     ReportedCommit commit = reservation.commit;
     if (isOpen() && decideOnOwnConnection()) numbers.settler.awaitReport(reservation);
     else if (isOpen() || commit != null) numbers.settler.await(reservation, handOver());
-    // The caller may hold the last connection of the pool. The settler still looks for the row.
+    // A reported COMMIT may count as confirmed before its row was seen, because the caller may hold the pool's last
+    // connection. The settler still looks for the row later.
     boolean isKnown = commit != null && commit.isCredible() && !commit.done.isDone();
     if (reservation.outcome == null) return isKnown ? Settlement.CONFIRMED : Settlement.PENDING;
     return reservation.outcome == NumberTable.Outcome.USED ? Settlement.CONFIRMED : Settlement.RETURNED;
   }
 
   /**
-   * As {@link #settle()}. The argument says whether the outermost COMMIT has succeeded, whatever savepoints did. With true, the
-   * number returns only if the table proves that its row was undone. With false, it returns even if the database may have lost a
-   * COMMIT.
+   * Settles the number as {@link #settle()} does, with the result of the transaction.
+   *
+   * @param committed whether the outermost COMMIT has succeeded, regardless of savepoints. With true, the number
+   *     returns only if the table proves that its row was undone. With false, it returns even if the database may have
+   *     lost a COMMIT.
    */
   public Settlement settle(boolean committed) {
     if (note(committed)) numbers.settler.awaitReport(reservation);
     return settle();
   }
 
-  /** As {@link #settle(boolean)}, without a wait for the pool or the cluster. */
+  /** Settles the number as {@link #settle(boolean)} does, but waits neither for the pool nor for the cluster. */
   public void settleLater(boolean committed) {
     if (note(committed)) {
       isConfirmationUnanswered = true;
@@ -144,7 +161,10 @@ public final class DrawnNumber {
     settleLater();
   }
 
-  /** As {@link #settle()}, without a wait for the pool or the cluster: for a hook that runs while the connection is still taken. */
+  /**
+   * Settles the number as {@link #settle()} does, but waits neither for the pool nor for the cluster. Use it in a hook
+   * that runs while the connection is still in use.
+   */
   public void settleLater() {
     if (!isOpen()) return;
     if (isAwaited() && decideOnOwnConnection()) numbers.settler.startReport(reservation);
@@ -152,9 +172,9 @@ public final class DrawnNumber {
   }
 
   /**
-   * Just after a ROLLBACK that succeeded.
+   * Returns the number to its sequence just after a successful ROLLBACK.
    *
-   * @param idle its connection; null leaves the number to the settler
+   * @param idle the connection that was rolled back, or null to leave the work to the settler
    */
   void settleAfterRollback(Connection idle) {
     note(false);
@@ -169,7 +189,10 @@ public final class DrawnNumber {
     return done;
   }
 
-  /** Whether the next draw should get this number. If no draw could overtake one that keeps failing, its counter would stand still. */
+  /**
+   * Returns true if the next draw should wait for this number to return. Draws do not wait for a number that keeps
+   * failing, because its counter would then never advance.
+   */
   private boolean isAwaited() {
     if (!reservation.isUncommitted()) return false;
     if (keepsFailing == null) keepsFailing = numbers.settler.keepsFailing(reservation);
@@ -181,7 +204,10 @@ public final class DrawnNumber {
     return idle != null && decideOn(idle);
   }
 
-  /** Asks a connection of the caller that is in no transaction, and leaves it so. False: the settler must decide. */
+  /**
+   * Finds the number's outcome on a connection of the caller that is in no transaction, and leaves it outside one.
+   * Returns false if the settler must find the outcome.
+   */
   private boolean decideOn(Connection idle) {
     NumberTable table = numbers.table;
     try {
@@ -196,16 +222,19 @@ public final class DrawnNumber {
         return true;
       });
     } catch (SQLException error) {
-      // On PostgreSQL, a statement that has failed would fail the caller's next transaction too.
+      // On PostgreSQL, the failed statement would also fail the caller's next transaction, so roll it back.
       Connections.quietly(idle::rollback);
       return false;
     } catch (RuntimeException error) {
-      // The settler asks again, and logs its error.
+      // The settler tries again, and logs the error if it comes back.
       return false;
     }
   }
 
-  /** Makes the others the companions of the last number, and gives that one. Only that one stays in `reserved`. */
+  /**
+   * Joins numbers into a block that is settled as one. Returns the last number, which gets the others as its
+   * companions, and removes those others from `reserved`.
+   */
   static DrawnNumber blockOf(List<DrawnNumber> numbers, List<DrawnNumber> reserved) {
     List<DrawnNumber> others = numbers.subList(0, numbers.size() - 1);
     List<BoundReservation> companions = new ArrayList<>();
@@ -216,18 +245,24 @@ public final class DrawnNumber {
     return last;
   }
 
-  /** Just after a COMMIT that succeeded. It asks only that connection: another one may lead to a standby without the row. */
+  /**
+   * Returns true if the COMMIT that has just succeeded stored the number. It asks only the connection of that COMMIT,
+   * because another one may lead to a replica that lacks the row.
+   */
   boolean wasStored() {
     if (kept != NumberTable.Kept.UNKNOWN) return kept == NumberTable.Kept.YES;
     try {
       return numbers.table.hasCommitted(connection, reservation.row);
     } catch (SQLException error) {
-      // The COMMIT is the last thing that is known.
+      // The read has failed, so rely on the successful COMMIT.
       return true;
     }
   }
 
-  /** Just after a COMMIT that succeeded. No savepoint can come between it and `verify`, so the table needs no second look. */
+  /**
+   * Confirms the number just after a successful COMMIT that directly followed `verify`. No rollback to a savepoint came
+   * between them, so the result of `verify` still holds.
+   */
   void settleAfterCommit() {
     if (isOpen() && wasStored()) {
       reservation.outcome = NumberTable.Outcome.USED;
@@ -236,7 +271,10 @@ public final class DrawnNumber {
     settleLater(true);
   }
 
-  /** Nothing takes the report of a COMMIT back. True: the number is used without a look, and the caller must confirm it. */
+  /**
+   * Records the caller's report of how the transaction ended. A reported COMMIT is final. Returns true if that proves
+   * the number used without a read, so that the caller must confirm it.
+   */
   private boolean note(boolean committed) {
     if (reservation.commit != null) return false;
     if (!committed || isTakenBack) {
@@ -260,7 +298,7 @@ public final class DrawnNumber {
     return reservation.outcome == null && !isLeftInDoubt;
   }
 
-  /** @param lost gets the error if the cluster does not keep the number */
+  /** Leaves the number in doubt at the cluster. If that fails, the error is added to `lost` as a suppressed one. */
   void leaveInDoubt(TrancaException lost) {
     try {
       reservation.leaveInDoubt("transactionLost");
@@ -270,7 +308,7 @@ public final class DrawnNumber {
     }
   }
 
-  /** @param cause why the transaction does not answer; null: it is another one */
+  /** @param cause the error with which the transaction has failed, or null if another transaction has replaced it */
   static TrancaException transactionLost(SQLException cause) {
     if (cause == null) return Mistake.of("transactionLost");
     return (TrancaException) Mistake.of("transactionFailed", cause.getMessage()).initCause(cause);

@@ -6,9 +6,12 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/** The numbers of one call, those that were returned first. They are verified and settled together, as a {@link DrawnNumber} is. */
+/**
+ * The numbers that one call has drawn, with reissued numbers first. They are verified and settled together, with the
+ * same methods as a {@link DrawnNumber}.
+ */
 public final class DrawnNumbers extends AbstractList<DrawnNumbers.Entry> {
-  /** One of the numbers. */
+  /** One number of the list. */
   public static final class Entry {
     private final DrawnNumber number;
 
@@ -16,28 +19,28 @@ public final class DrawnNumbers extends AbstractList<DrawnNumbers.Entry> {
       this.number = number;
     }
 
-    /** What is printed: the prefix and the number. */
+    /** Returns the text to print on the document: the prefix and the number. */
     public String text() {
       return number.text();
     }
 
-    /** The number without its prefix. */
+    /** Returns the number without its prefix. */
     public String value() {
       return number.value();
     }
 
-    /** The year, month or day of its counter; empty if the numbers never begin again. */
+    /** Returns the year, month or day of the number's counter. It is empty if the sequence never restarts. */
     public String period() {
       return number.period();
     }
 
-    /** The number was issued before and was returned, so larger numbers may be on documents already. */
+    /** Returns true if the number was issued before and then returned. Larger numbers may already be on documents. */
     public boolean isReissued() {
       return number.isReissued();
     }
   }
 
-  /** One number of each statement. The others are its companions. */
+  /** One number for each INSERT of the draw. It is settled together with the other numbers of that INSERT. */
   final List<DrawnNumber> blocks;
   private final List<Entry> entries = new ArrayList<>();
 
@@ -56,42 +59,44 @@ public final class DrawnNumbers extends AbstractList<DrawnNumbers.Entry> {
     return entries.size();
   }
 
-  /** As {@link DrawnNumber#verify}. */
+  /** Checks just before the COMMIT that the transaction may commit these numbers: see {@link DrawnNumber#verify}. */
   public void verify() {
     TrancaException failure = null;
     for (DrawnNumber block : blocks) {
       try {
         block.verify();
       } catch (TrancaException error) {
-        // The others must stay in doubt too.
+        // Go on after a failure, because `verify` must also leave the remaining blocks in doubt.
         if (failure == null) failure = error;
       }
     }
     if (failure != null) throw failure;
   }
 
-  /** As {@link DrawnNumber#settle()}. */
+  /** Settles all numbers after the end of the transaction: see {@link DrawnNumber#settle()}. */
   public Settlement settle() {
     return settle(DrawnNumber::settle, DrawnNumber::settleLater, Settlement.RETURNED);
   }
 
-  /** As {@link DrawnNumber#settle(boolean)}. */
+  /** Settles all numbers with the result of the transaction: see {@link DrawnNumber#settle(boolean)}. */
   public Settlement settle(boolean committed) {
     Settlement ofNone = committed ? Settlement.CONFIRMED : Settlement.RETURNED;
     return settle(block -> block.settle(committed), block -> block.settleLater(committed), ofNone);
   }
 
-  /** As {@link #settle(boolean)}, without a wait. */
+  /** Settles all numbers as {@link #settle(boolean)} does, but does not wait. */
   public void settleLater(boolean committed) {
     for (DrawnNumber block : blocks) block.settleLater(committed);
   }
 
-  /** As {@link #settle()}, without a wait. */
+  /** Settles all numbers as {@link #settle()} does, but does not wait. */
   public void settleLater() {
     blocks.forEach(DrawnNumber::settleLater);
   }
 
-  /** After one wait in vain, it waits no more. */
+  /**
+   * Settles each block with `now`. Once the result is PENDING, the remaining blocks use `later`, which does not wait.
+   */
   private Settlement settle(Function<DrawnNumber, Settlement> now, Consumer<DrawnNumber> later, Settlement ofNone) {
     Settlement result = null;
     for (DrawnNumber block : blocks) {

@@ -8,10 +8,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
- * Licenses from a gateway that has today's emergency key, while no member answers (docs/emergency.md).
+ * Gets licenses from a gateway that has today's emergency key, while no member answers (docs/emergency.md).
  *
- * <p>The gateway alone decides when an emergency begins. It serves only programs that it knew before, so a thread keeps a session
- * there all the time. When the cluster is back, the gateway takes the licenses anew for that session.
+ * <p>Only the gateway decides when an emergency begins. It then serves only programs that it already knew, so a thread
+ * keeps a session there at all times. When the cluster is back, the gateway checks that session's licenses out again.
  */
 final class EmergencyGateway {
   private static final long RENEW_NS = TimeUnit.SECONDS.toNanos(10);
@@ -24,16 +24,16 @@ final class EmergencyGateway {
   private final Map<String, Object> terms;
   private final CountDownLatch closed = new CountDownLatch(1);
   private volatile GatewaySession session;
-  /** An earlier session at the gateway, until the cluster has ended it. */
+  /** An earlier session at the gateway whose licenses the cluster may still count, or null. */
   private volatile GatewaySession abandoned;
-  /** The lost session at the cluster that the gateway knows of. */
+  /** The connector's last lost session that was reported to the gateway, or null. */
   private volatile LostSession reported;
-  /** The gateway has said last that it works without the cluster. */
+  /** True if the gateway's last answer said that it works without the cluster. */
   private volatile boolean isActive;
-  /** Why it was not of use the last time. */
+  /** The reason why the gateway grants no licenses, for error messages. */
   private volatile String problem = "no answer yet";
 
-  /** @param terms `namespace`, `client` and `type` of the session */
+  /** @param terms the fields `namespace`, `client` and `type` for the session at the gateway */
   EmergencyGateway(GatewayEndpoint endpoint, Sessions sessions, Map<String, Object> terms) {
     this.endpoint = endpoint;
     this.sessions = sessions;
@@ -63,7 +63,7 @@ final class EmergencyGateway {
       // the session, and a repeated request for a seat never takes a second seat.
     }
     Session opening = sessions.current();
-    // A wrong field is refused before the wait.
+    // Build the request once, only so that a wrong field throws before the wait.
     opening.pendingOf(operation, asked);
     Countdown patience = opening.beginOpeningWait(sessions.patienceNs);
     while (!opening.awaitOpen(grantsLicenses() ? MOMENT.atMost(0) : MOMENT)) {
@@ -73,7 +73,10 @@ final class EmergencyGateway {
     return fromCluster.apply(withoutAbandoned(opening));
   }
 
-  /** It must know of the lost session first. Otherwise that one would keep the units when the cluster is back. */
+  /**
+   * Returns true if the gateway is in an emergency and knows of the connector's lost session. Without that knowledge,
+   * the lost session would keep its units when the cluster is back.
+   */
   private boolean grantsLicenses() {
     LostSession lost = sessions.current().unended();
     return isActive && (lost == null || lost == reported);
@@ -106,7 +109,7 @@ final class EmergencyGateway {
     }
   }
 
-  /** False: the gateway ends the session when the cluster is back, before it takes licenses anew. */
+  /** Asks the gateway to end a session. Returns false if the gateway has postponed that until the cluster is back. */
   private boolean endAtGateway(String name) {
     try {
       return !endpoint.call("DELETE", "/v1/sessions/" + name, null, Map.of()).isAlone;
@@ -116,7 +119,7 @@ final class EmergencyGateway {
   }
 
   private void open() {
-    // While an earlier one is not ended, the cluster has not known a later one.
+    // Keep the oldest abandoned session. As long as it has not ended, the cluster was away and never saw a later one.
     if (abandoned == null || !abandoned.isAbandoned) abandoned = session;
     if (abandoned != null && abandoned.isAbandoned && endAtGateway(abandoned.name)) abandoned.isAbandoned = false;
     session = new GatewaySession(endpoint, (String) endpoint.call("POST", "/v1/sessions", terms, Map.of()).fields.get("session"));
@@ -130,7 +133,7 @@ final class EmergencyGateway {
     reported = lost;
   }
 
-  /** False: it has failed. */
+  /** Renews the session at the gateway, and opens one if necessary. Returns false if that fails. */
   private boolean renew() {
     try {
       if (session == null || session.hasEnded()) open();

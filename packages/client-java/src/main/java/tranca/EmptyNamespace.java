@@ -28,7 +28,11 @@ public final class EmptyNamespace implements AutoCloseable {
   private final boolean isSeparate;
   private final String name = "test-" + UUID.randomUUID();
 
-  /** @throws TrancaException {@code unreachable} if the member does not start */
+  /**
+   * Creates a namespace on the member that all tests share.
+   *
+   * @throws TrancaException `unreachable` if the member does not start
+   */
   public EmptyNamespace() {
     this(sharedMember(), false);
   }
@@ -66,17 +70,17 @@ public final class EmptyNamespace implements AutoCloseable {
     member.set("date", date.toString());
   }
 
-  /** The address of the member, for the settings of the application. */
+  /** Returns the address of the member, for the settings of the application. */
   public String address() {
     return member.address;
   }
 
-  /** The name of the namespace. */
+  /** Returns the name of the namespace. */
   public String name() {
     return name;
   }
 
-  /** A builder that has the address and the namespace. */
+  /** Returns a builder in which the address and the namespace are set. */
   public Tranca.Builder builder() {
     return Tranca.at(member.address).namespace(name);
   }

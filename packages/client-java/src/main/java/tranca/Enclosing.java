@@ -15,7 +15,10 @@ final class Enclosing implements AutoCloseable {
   /** A DETACHED_BLOCK comes from {@link LockRequest#withinNothing}. It hides the blocks and transactions around it from its work. */
   enum Kind { BLOCK, DETACHED_BLOCK, MUTEX, TRANSACTION }
 
-  /** The innermost is the last. Weak, so that a thread of a pool keeps no class of an application that was undeployed. */
+  /**
+   * The blocks that each thread is inside, with the innermost last. The references are weak, so that a pooled thread
+   * keeps no class of an undeployed application alive.
+   */
   private static final ThreadLocal<List<WeakReference<Enclosing>>> OF_THREAD = new InheritableThreadLocal<>() {
     @Override
     protected List<WeakReference<Enclosing>> initialValue() {
@@ -29,14 +32,14 @@ final class Enclosing implements AutoCloseable {
   };
 
   private final Kind kind;
-  /** Null for a transaction. */
+  /** The lock of the block or mutex. Null for a transaction. */
   private final Lock lock;
   private final Thread thread = Thread.currentThread();
   /** The {@link Threads#currentTask} of a transaction, or null. */
   private final Object task;
   private volatile boolean isOpen = true;
 
-  /** Enters it on the current thread. The same thread must close it. */
+  /** Enters a block, mutex or transaction on the current thread. The same thread must close it. */
   Enclosing(Kind kind, Lock lock) {
     this.kind = kind;
     this.lock = lock;
@@ -49,7 +52,7 @@ final class Enclosing implements AutoCloseable {
     isOpen = false;
   }
 
-  /** Drops what the current thread has inherited. */
+  /** Drops the blocks and transactions that the current thread has inherited from its creator. */
   static void forget() {
     OF_THREAD.remove();
   }
@@ -59,7 +62,10 @@ final class Enclosing implements AutoCloseable {
     return locksOf(visible());
   }
 
-  /** Returns the blocks that the current call is certainly part of. A worker of a ForkJoinPool runs other tasks inside `join`. */
+  /**
+   * Returns the locks of the blocks that the current call is certainly part of. There are none on a worker of a
+   * ForkJoinPool, because it runs unrelated tasks inside `join`.
+   */
   static List<Lock> provenBlocks() {
     return Thread.currentThread() instanceof ForkJoinWorkerThread ? List.of() : locksOf(visible().filter(Enclosing::isOfThisThread));
   }

@@ -3,20 +3,20 @@ package tranca;
 import java.util.List;
 
 /**
- * What a draw learns of its server and its transaction. A row that is missing after a COMMIT was undone by a savepoint, or the
- * database has lost it. The epoch tells the two apart.
+ * The state of a database server and a transaction at the time of a draw. If a row is missing after a COMMIT, either a
+ * savepoint has undone it, or the database has lost it. A comparison of epochs tells the two cases apart.
  */
 final class Epoch {
-  /** The epoch follows the columns of the place and the transaction. */
+  /** The index of the epoch's column in a result row. It follows the columns of the place and the transaction. */
   private static final int COLUMN = Place.PARTS.size() + 1;
 
-  /** The server and its start. */
+  /** A text that identifies the server and its last start. */
   final String server;
   /** The server's clock in microseconds. */
   final long clockUs;
   /** A text that changes when a whole transaction rolls back, or `-` if the engine has none. */
   final String rollbacks;
-  /** No savepoint can undo the row, so it commits if its transaction does. */
+  /** True if the row was written outside all savepoints, so that it commits if its transaction does. */
   final boolean isOutermost;
 
   /** @param row a result of the statement `epoch`, or of the clause `returningEpoch` */

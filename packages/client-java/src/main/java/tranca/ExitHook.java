@@ -1,6 +1,9 @@
 package tranca;
 
-/** Work that runs if the program ends without closing the client. The library's threads run on beside it. */
+/**
+ * A JVM shutdown hook, for work that must run if the program ends without closing the client. The library's threads
+ * still run during the hook.
+ */
 final class ExitHook {
   private final Thread thread;
   private boolean isAdded;
@@ -9,7 +12,9 @@ final class ExitHook {
     thread = new Thread(work, "tranca-exit");
   }
 
-  /** Returns false if the work will not run: the program is ending already, or may have no hooks. */
+  /**
+   * Registers the hook. Returns false if it will not run, because the program is already ending or may not add hooks.
+   */
   synchronized boolean add() {
     if (!isAdded) isAdded = unlessExiting(() -> Runtime.getRuntime().addShutdownHook(thread));
     return isAdded && thread.getState() == Thread.State.NEW;

@@ -2,7 +2,7 @@ package tranca;
 
 import java.util.Map;
 
-/** Fields that a program gives, checked against those of a schema. */
+/** Helpers that check a program's map of fields against a schema of the protocol. */
 final class Fields {
   private Fields() {}
 
@@ -12,7 +12,7 @@ final class Fields {
     throw new IllegalArgumentException("'" + values + "', expected a map of fields");
   }
 
-  /** The same fields. IllegalArgumentException: one of them does not exist. */
+  /** Returns `values` as a map. Throws IllegalArgumentException if it has a field that the schema lacks. */
   static Map<String, Object> known(Map<String, Schema> fields, Object values) {
     Map<String, Object> given = of(values);
     for (Object name : given.keySet()) {

@@ -10,14 +10,14 @@ import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import javax.net.ssl.HttpsURLConnection;
 
-/** The address of a gateway, with the credentials of the client. */
+/** The HTTP client for one gateway. It adds the client's credentials to each request. */
 final class GatewayEndpoint {
   private static final int ANSWER_MS = 2_000;
   private static final int ANSWER_SIZE_MAX = 1_048_576;
 
   static final class Answer {
     final Map<String, Object> fields;
-    /** The gateway works without the cluster. */
+    /** True if the gateway is in an emergency, and so has answered without the cluster. */
     final boolean isAlone;
 
     Answer(Map<String, Object> fields, boolean isAlone) {
@@ -42,7 +42,7 @@ final class GatewayEndpoint {
     this.dialing = dialing;
   }
 
-  /** @param body null: there is none */
+  /** Sends one HTTP request, and returns the answer. `body` is sent as JSON, and may be null. */
   Answer call(String method, String path, Map<String, ?> body, Map<String, String> headers) {
     try {
       HttpURLConnection connection = open(method, path, headers);

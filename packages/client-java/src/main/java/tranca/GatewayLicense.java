@@ -5,12 +5,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicReference;
 
-/** A license from the emergency gateway. It belongs to a session there, and to none of the client's own. */
+/** A license from the emergency gateway. It belongs to the session at the gateway, so it has no {@link Session}. */
 final class GatewayLicense extends License {
   private static final String GIVEN_BACK = "";
 
   private final GatewaySession gateway;
-  /** Null, {@link #GIVEN_BACK} or the reason of the loss. */
+  /** How the license has ended: {@link #GIVEN_BACK} or the reason for its loss. Null while it is held. */
   private final AtomicReference<String> end = new AtomicReference<>();
   private final CompletableFuture<String> lost = new CompletableFuture<>();
 
@@ -47,7 +47,7 @@ final class GatewayLicense extends License {
     try {
       request("license.checkin");
     } catch (ClosedException error) {
-      // That has given back everything.
+      // Closing the client has already given back all licenses.
     }
   }
 

@@ -15,19 +15,19 @@ import java.util.function.Supplier;
 /** One session at the emergency gateway, with the licenses that it was granted there. */
 final class GatewaySession {
   static final long TTL_MS = 60_000;
-  /** A command without an answer is sent this often, always with the same key. */
+  /** The most times that an unanswered command is sent. All attempts have the same idempotency key. */
   private static final int ATTEMPTS = 3;
   private static final int CHECK_SIZE_MAX = 1_000;
-  /** session.close as the body of a frame, for session.call. */
+  /** The encoded command `session.close`, for the field `command` of `session.call`. */
   private static final byte[] CLOSE_COMMAND = {(byte) 0x93, 18, 0, (byte) 0x90};
 
   final String name;
-  /** It has ended here with licenses, which the cluster may still count. */
+  /** True if the client has given this session up while it had licenses. The cluster may still count them. */
   volatile boolean isAbandoned;
   private final GatewayEndpoint endpoint;
   private final Set<GatewayLicense> licenses = ConcurrentHashMap.newKeySet();
   private volatile long heardNs = System.nanoTime();
-  /** Makes the error for each caller; null: the session lives. */
+  /** The source of the error that each caller gets after the end. Null while the session lives. */
   private volatile Supplier<TrancaException> end;
 
   GatewaySession(GatewayEndpoint endpoint, String name) {
@@ -70,7 +70,7 @@ final class GatewaySession {
 
   Map<String, Object> command(String operation, Map<String, Object> fields) {
     Map<String, Object> body = new HashMap<>(fields);
-    // In an emergency nobody waits in a queue.
+    // The gateway has no queue in an emergency, so the request must not ask for a wait.
     body.remove("waitMs");
     Map<String, String> headers = new HashMap<>(Map.of("Idempotency-Key", UUID.randomUUID().toString()));
     String owner = (String) body.remove("owner");
@@ -84,7 +84,10 @@ final class GatewaySession {
     }
   }
 
-  /** Returns whether the gateway works without the cluster. If it does not, the cluster says which licenses are lost. */
+  /**
+   * Keeps the session alive, and returns true if the gateway is in an emergency. Otherwise it also asks the cluster
+   * which licenses are lost.
+   */
   boolean renew() {
     long askedNs = System.nanoTime();
     boolean isAlone;
@@ -108,11 +111,14 @@ final class GatewaySession {
     try {
       endpoint.call("DELETE", "/v1/sessions/" + name, null, Map.of());
     } catch (TrancaException error) {
-      // The session ends with its time to live.
+      // The gateway ends the session anyway when its time to live is over.
     }
   }
 
-  /** The session at the cluster frees the licenses of this lost one: the gateway may be down. */
+  /**
+   * Closes this session directly at the cluster if it was abandoned. That frees its licenses even if the gateway is
+   * down.
+   */
   void endIfAbandoned(Session direct) {
     if (!isAbandoned) return;
     String[] parts = name.split("-");
@@ -121,7 +127,7 @@ final class GatewaySession {
     try {
       direct.request("session.call", Map.of("session", Long.parseLong(parts[0]), "key", key, "command", CLOSE_COMMAND));
     } catch (RefusedException error) {
-      // It has ended already.
+      // The cluster has already ended the abandoned session.
     }
     isAbandoned = false;
   }

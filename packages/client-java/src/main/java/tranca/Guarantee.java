@@ -5,17 +5,22 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
 
 /**
- * For how long a session is certain to live. All times are of System.nanoTime, which stands still while the machine sleeps. So
- * if the wall clock has run ahead of it, nothing is guaranteed until the cluster answers a request that was sent afterwards.
+ * The time for which a session is certain to live. Any thread may use it.
+ *
+ * <p>All times come from System.nanoTime, which stands still while the machine sleeps. So if the wall clock jumps ahead
+ * of it, nothing is guaranteed until the cluster answers a request that was sent after the jump.
  */
 final class Guarantee {
   private static final long JUMP_NS = TimeUnit.SECONDS.toNanos(1);
-  /** After a jump the cluster has this time to answer, so a clock that was only set forward loses nothing. */
+  /**
+   * The time that the cluster gets to answer after a jump of the wall clock. So merely setting the clock forward loses
+   * no session.
+   */
   private static final long GRACE_NS = TimeUnit.SECONDS.toNanos(2);
-  /** Two clocks that were read further apart cannot be compared. */
+  /** The longest time between the readings of the two clocks. After a longer gap, both are read again. */
   private static final long READING_NS = TimeUnit.MILLISECONDS.toNanos(100);
 
-  /** In milliseconds. Tests replace it. */
+  /** The wall clock in milliseconds. It is a variable so that tests can replace it. */
   static volatile LongSupplier wallClock = System::currentTimeMillis;
 
   private final long lengthNs;
@@ -23,9 +28,9 @@ final class Guarantee {
   private Long offsetNs;
   private long deadlineNs;
   private long sleptNs;
-  /** When the last request was sent that the leader has answered; null: none yet. */
+  /** The sending time of the latest request that the leader has answered. Null before the first answer. */
   private volatile Long provenNs;
-  /** When a jump was noticed that no answer has followed; null: there is none. */
+  /** The time at which the wall clock was seen to jump. Null once the leader has answered a later request. */
   private volatile Long jumpedNs;
 
   Guarantee(long lengthNs) {
@@ -40,7 +45,7 @@ final class Guarantee {
     return jumpedNs;
   }
 
-  /** The leader has answered a request that was sent at this time. */
+  /** Extends the guarantee, because the leader has answered a request that was sent at this time. */
   void prove(long sentNs) {
     guard.lock();
     try {
@@ -54,7 +59,7 @@ final class Guarantee {
     }
   }
 
-  /** Until the session counts as lost. Only after the first proof. */
+  /** Returns the time until the session counts as lost. Call it only after the first {@link #prove}. */
   long untilLostNs() {
     guard.lock();
     try {
@@ -70,7 +75,7 @@ final class Guarantee {
     return jumpedNs == null ? leftNs : 0;
   }
 
-  /** System.nanoTime, plus all the time that the machine has slept. */
+  /** Returns System.nanoTime plus all the time that the machine has slept. */
   long elapsedNs() {
     guard.lock();
     try {

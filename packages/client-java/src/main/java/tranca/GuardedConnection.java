@@ -12,13 +12,18 @@ import java.util.Set;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 
 /**
- * The connection that the work of one transaction gets in place of a pool's proxy. A thread of that work may outlive it, as after
- * the time-out of a future. Its statement would follow the ROLLBACK, and commit a document whose number returns.
+ * A wrapper that refuses statements after its transaction has ended. A thread of the transaction's work may outlive the
+ * work, for example after the timeout of a future. Its statement would then follow the ROLLBACK, and commit a document
+ * whose number has returned.
  *
- * <p>{@link Connections#discard} cannot serve here: Tomcat's pool, which gives proxies, would hand out the dead connection again.
+ * <p>It is used for pools whose connections are proxies, such as Tomcat's. {@link Connections#discard} does not work
+ * there, because the pool would hand out the dead connection again.
  */
 final class GuardedConnection {
-  /** Also those of the driver, to which a program may cast. */
+  /**
+   * All public interfaces of a class. The wrapper implements the driver's interfaces too, because a program may cast to
+   * them.
+   */
   private static final ClassValue<Class<?>[]> INTERFACES = new ClassValue<>() {
     @Override
     protected Class<?>[] computeValue(Class<?> type) {

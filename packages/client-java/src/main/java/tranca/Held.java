@@ -6,14 +6,14 @@ import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.locks.ReentrantLock;
 
-/** What an owner holds until it is closed, which gives it back. */
+/** A lock, permits, a code or a license that an owner holds. Closing the object gives it back. */
 public abstract class Held implements AutoCloseable, Holdable {
   final Session session;
   final Holding holding;
   final Map<String, Object> fields;
   private final String release;
   private final long token;
-  /** A wait inside a monitor would pin a virtual thread to its carrier. */
+  /** Lets only one thread at a time release or change the grant. A wait inside a monitor would pin a virtual thread. */
   final ReentrantLock closing = new ReentrantLock();
   boolean isReleased;
 
@@ -25,7 +25,10 @@ public abstract class Held implements AutoCloseable, Holdable {
     this.token = (Long) result.getOrDefault("token", 0L);
   }
 
-  /** Larger than all earlier ones: store it with the data that is protected, and refuse smaller tokens there. A code has 0. */
+  /**
+   * Returns the fencing token, which is larger than all earlier ones. Store it with the protected data, and refuse
+   * smaller tokens there. A code has the token 0.
+   */
   public long token() {
     return token;
   }
@@ -46,8 +49,10 @@ public abstract class Held implements AutoCloseable, Holdable {
   }
 
   /**
-   * Gives it back. A second call only waits for the first one, and after the client was closed it does nothing.
-   * SessionLostException or RefusedException: it was lost, and may have been somebody else's by now.
+   * Gives the grant back. A second call only waits for the first one. After the client was closed, it does nothing.
+   *
+   * @throws TrancaException a SessionLostException or RefusedException if the grant was lost, so that another owner may
+   *     have had it meanwhile
    */
   @Override
   public void close() {
@@ -57,7 +62,7 @@ public abstract class Held implements AutoCloseable, Holdable {
       isReleased = true;
       giveBack();
     } catch (TrancaException error) {
-      // Nothing was sent: the next call tries again.
+      // The release was not sent, so the next `close` must try again.
       if (error.code().equals("outstandingExceeded")) isReleased = false;
       throw error;
     } finally {
@@ -69,16 +74,18 @@ public abstract class Held implements AutoCloseable, Holdable {
     boolean wasGivenBack = !holding.giveBack() && holding.lossReason() == null;
     String reason = holding.lossReason();
     boolean wasTaken = reason != null && !List.of("closed", "sessionLost").contains(reason);
-    // The release of permits or a code names no grant, so it would give back a newer one.
+    // A release of permits or of a code names no grant. After a loss it is not sent, because it could free a newer
+    // grant.
     boolean isSent = holding.kind.equals("lock") || holding.kind.equals("license") || !(wasTaken || wasGivenBack);
     if (isSent) session.giveBack(session.pendingOf(release, fields).returning(holding));
-    // A thread that was interrupted, perhaps because of the loss, has not waited for the cluster's refusal.
+    // Report the loss here if the cluster's refusal has not done so: the release was not sent, or an interrupt ended
+    // the wait for its answer.
     if (wasTaken && (!isSent || Thread.currentThread().isInterrupted())) {
       throw new RefusedException(release, "notHolder", Map.of("reason", reason));
     }
   }
 
-  /** A request about it. If the cluster says that it is not held, it counts as lost. */
+  /** Sends a request about this grant. If the cluster answers that it is not held, the grant counts as lost. */
   void request(String operation) {
     session.request(session.pendingOf(operation, fields).using(holding));
   }

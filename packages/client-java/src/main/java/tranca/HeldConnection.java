@@ -4,11 +4,15 @@ import java.sql.Connection;
 import java.sql.SQLException;
 
 /**
- * The connection of a draw, after its transaction has ended. A caller of `settle` may still hold it, and it may be the last one of
- * the pool. Or the caller has given it back, and another thread has it now. So the library uses it only where that is proven safe.
+ * The application's connection of a draw, which the library would like to use after the transaction has ended. The
+ * caller of `settle` may still hold it as the pool's last connection. But the pool may also have given it to another
+ * thread. So the library uses it only where that is provably safe.
  */
 final class HeldConnection {
-  /** HikariCP makes a new object of this class for each user of a connection. Other pools may share theirs. */
+  /**
+   * The class of HikariCP's connections. Each borrower gets a new object, so an open one still belongs to its borrower.
+   * Other pools may reuse their objects.
+   */
   private static final String HIKARI_CONNECTION = "com.zaxxer.hikari.pool.HikariProxyConnection";
 
   private final Thread thread = Thread.currentThread();
@@ -16,7 +20,7 @@ final class HeldConnection {
   private final TrackedConnection tracker;
 
   /**
-   * Make it on the thread of the draw.
+   * Remembers the connection and the current thread, which must be the thread of the draw.
    *
    * @param tracker null if the connection does not come from {@link Numbers#dataSource}
    */
@@ -25,11 +29,14 @@ final class HeldConnection {
     this.tracker = tracker;
   }
 
-  /** The connection, if the calling thread still holds it and has begun no further transaction. Otherwise null. */
+  /**
+   * Returns the connection if the calling thread still holds it and has begun no further transaction. Otherwise returns
+   * null.
+   */
   Connection take(NumberTable table) {
     if (Thread.currentThread() != thread) return null;
     boolean isHeld = tracker != null ? !tracker.isReleased : connection.getClass().getName().equals(HIKARI_CONNECTION);
-    // The tracker would take the library's own COMMIT for the end of a transaction.
+    // Bypass the tracker, which would take the library's own COMMIT for the end of the application's transaction.
     Connection plain = tracker != null ? tracker.connection : connection;
     try {
       return isHeld && !plain.isClosed() && isIdle(table.on(plain)) ? plain : null;
@@ -38,7 +45,10 @@ final class HeldConnection {
     }
   }
 
-  /** The guard of the table is not enough here: on some engines it misses a transaction that has only read. */
+  /**
+   * Returns true if the connection is certainly in no transaction. {@link NumberTable#guarded} is not enough for that,
+   * because on some engines it misses a transaction that has only read.
+   */
   private static boolean isIdle(Statements sql) throws SQLException {
     boolean isInnoDb = sql.dialect.name.equals("mariadb") || sql.dialect.name.startsWith("mysql");
     return isInnoDb ? !Place.of(sql).isInside(sql) : PgJdbc.isIdle(sql.connection);

@@ -7,25 +7,28 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicReference;
 
-/** The state of one grant: held, given back, or lost. {@link Holdings} finds out about the loss. */
+/** The state of one grant: held, given back, or lost. {@link Holdings} detects the loss. */
 final class Holding implements Holdable {
   private static final String GIVEN_BACK = "";
 
-  /** As in session.get. */
+  /** The kind of grant, as `session.get` names it: `lock`, `semaphore`, `code`, `license` or `reservation`. */
   final String kind;
   final String owner;
-  /** The names that the cluster still has for it; one empty name for a kind with an id. Only the session's thread changes it. */
+  /**
+   * The names that this grant still holds. A license or a reservation has one empty name. Only the session's thread
+   * changes the set.
+   */
   final Set<String> names;
-  /** Of a license or a reservation. */
+  /** The cluster's id of a license or a reservation. Other kinds have 0. */
   long id;
   long token;
   /** True for a lock that one call holds. Its owner can have several such locks on one shared name, told apart by token. */
   boolean isOfCall;
-  /** By {@link Guarantee#elapsedNs}; null: it has no time to live. */
+  /** The time at which the grant expires, by {@link Guarantee#elapsedNs}. Null if it never expires. */
   volatile Long expiresNs;
   /** The session that holds this resource. Null for a lock call that needs no name from the cluster. */
   final Session session;
-  /** Null, {@link #GIVEN_BACK} or the reason of the loss. */
+  /** How the grant has ended: {@link #GIVEN_BACK} or the reason for its loss. Null while it is held. */
   private final AtomicReference<String> end = new AtomicReference<>();
   private final CompletableFuture<String> lost = new CompletableFuture<>();
   private volatile CompletionStage<String> observed;
@@ -52,19 +55,22 @@ final class Holding implements Holdable {
 
   @Override
   public String lossReason() {
-    // The session's thread may not have run yet.
+    // Check the session's end and the expiry here, because the session's thread may not have recorded them yet.
     if (session != null && session.hasEnded()) lose(session.endReason());
     if (expiresNs != null && session.guarantee.elapsedNs() - expiresNs >= 0) lose("expired");
     String reason = end.get();
     return GIVEN_BACK.equals(reason) ? null : reason;
   }
 
-  /** The first end counts. Listeners never run on the calling thread, which may be the session's. */
+  /**
+   * Marks the grant as lost, unless it has already ended. Listeners run on another thread, because the caller may be
+   * the session's thread.
+   */
   void lose(String reason) {
     if (end.compareAndSet(null, reason) && observed != null) Threads.runListener(() -> lost.complete(reason));
   }
 
-  /** False: it had ended before. */
+  /** Marks the grant as given back. Returns false if it had already ended. */
   boolean giveBack() {
     return end.compareAndSet(null, GIVEN_BACK);
   }
@@ -73,7 +79,7 @@ final class Holding implements Holdable {
     return GIVEN_BACK.equals(end.get());
   }
 
-  /** The request that should give it back was not sent. */
+  /** Marks the grant as held again, because the request for its release could not be sent. */
   void keep() {
     end.compareAndSet(GIVEN_BACK, null);
   }

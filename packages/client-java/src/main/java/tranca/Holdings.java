@@ -15,32 +15,39 @@ import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 
 /**
- * What the owners of one session hold. It follows the session's requests, answers and events, and tells each loss. Events are
- * not repeated after a broken connection, so it also asks the cluster. Only the session's thread uses it.
+ * The grants that the owners of one session hold. It follows the session's requests, answers and events, and marks each
+ * grant that is lost. Events are not repeated after a broken connection, so it then asks the cluster about each grant.
+ * Only the session's thread uses this class.
  */
 final class Holdings {
   private static final int CHECKED_MAX = 500;
   private static final Set<String> NOT_HELD = Set.of("notHolder", "unknownGrant", "reservationLost");
 
-  /** By owner, and then by kind and name. */
+  /** The grants, indexed by owner, and then by kind and name. */
   private final Map<String, Map<List<String>, Set<Holding>>> owners = new HashMap<>();
   private final TreeSet<Holding> expiring =
       new TreeSet<>(Comparator.<Holding>comparingLong(one -> one.expiresNs).thenComparingLong(one -> one.id));
   private final Set<Holding> unchecked = new LinkedHashSet<>();
-  /** The names of the next checks: one lock may have more than one request takes. */
+  /** The grants and names that the next checks ask about. One lock may have more names than fit in one request. */
   private final Deque<Map.Entry<Holding, String>> due = new ArrayDeque<>();
-  /** The check that is on its way, and the holding and name of each of its entries. */
+  /**
+   * The unanswered request that asks which grants are lost, or null. `checked` has the grant and name of each of its
+   * entries.
+   */
   private Pending check;
   private final List<Map.Entry<Holding, String>> checked = new ArrayList<>();
   private boolean wasCheckRefused;
-  /** Grows with everything that could be about a grant whose answer has not come yet. */
+  /**
+   * A counter of loss events and reconnections. If it changes while a request is unanswered, the request's grant may be
+   * lost already, so the grant is checked.
+   */
   private long alarms;
 
   // -- requests and their answers ------------------------------------------------------------------------------
 
   /**
-   * The cluster does not count codes. True: the request releases an object of a code, and another object has that code or gets it.
-   * Then the request must not be sent.
+   * Returns true if the request releases a code that another object of the same owner holds or is about to get. The
+   * request must not be sent then, because the cluster keeps one reservation for both objects.
    */
   boolean passesCodeOn(Pending pending, Collection<Pending> unanswered) {
     Holding own = pending.returns;
@@ -50,7 +57,7 @@ final class Holdings {
         .anyMatch(one -> one.grants != null && one.operation.name.equals("code.reserve") && one.fields.equals(pending.fields));
   }
 
-  /** The request has its place in the order of the session. */
+  /** Updates the grants for a request that the session has just queued. */
   void onQueued(Pending pending) {
     pending.alarms = alarms;
     String owner = (String) pending.fields.get("owner");
@@ -112,7 +119,7 @@ final class Holdings {
     if (pending.alarms != alarms) unchecked.add(holding);
   }
 
-  /** Whether the grant says that the owner had nothing of this name before. */
+  /** Returns true if the result shows that the owner did not hold the name with this index before the request. */
   private static boolean isFirst(Pending pending, Map<String, Object> result, int at) {
     if (pending.grants.kind.equals("lock")) return !pending.grants.isOfCall && ((List<?>) result.get("counts")).get(at).equals(1L);
     return pending.grants.kind.equals("semaphore")
@@ -133,7 +140,7 @@ final class Holdings {
     }
   }
 
-  /** Events may have been missed. */
+  /** Schedules a check of all grants at the cluster, because events about their loss may have been missed. */
   void checkAll() {
     alarms++;
     for (String owner : owners.keySet()) unchecked.addAll(of(owner));
@@ -144,7 +151,7 @@ final class Holdings {
     while (!expiring.isEmpty() && nowNs - expiring.first().expiresNs >= 0) lose(expiring.first(), "expired");
   }
 
-  /** The time until {@link #expire} has something to do, but at most `mostNs`. */
+  /** Returns the time until the next reservation expires, but at most `mostNs`. */
   long untilExpiryNs(long nowNs, long mostNs) {
     return expiring.isEmpty() ? mostNs : Math.min(mostNs, expiring.first().expiresNs - nowNs);
   }
@@ -153,9 +160,12 @@ final class Holdings {
     for (String owner : new ArrayList<>(owners.keySet())) of(owner).forEach(one -> lose(one, reason));
   }
 
-  // -- the check -----------------------------------------------------------------------------------------------
+  // -- checks at the cluster -----------------------------------------------------------------------------------
 
-  /** The request to send now; null: there is nothing to ask, or an answer must come first. */
+  /**
+   * Returns the next request that asks which grants are lost. Returns null if nothing needs a check, or if an answer
+   * must come first.
+   */
   Pending nextCheck(long session) {
     if (check != null || wasCheckRefused || (unchecked.isEmpty() && due.isEmpty())) return null;
     for (Iterator<Holding> all = unchecked.iterator(); due.size() < CHECKED_MAX && all.hasNext(); all.remove()) {
@@ -182,7 +192,7 @@ final class Holdings {
     }
   }
 
-  // -- the table -----------------------------------------------------------------------------------------------
+  // -- the index of grants -------------------------------------------------------------------------------------
 
   /** Marks all locks and other grants of this owner as lost, because the request `owner.release` ends them all in the cluster. */
   void loseOwner(String owner) {
@@ -199,7 +209,9 @@ final class Holdings {
     drop(holding);
   }
 
-  /** A lock of several names is lost with one of them. The others stay the owner's until it is closed. */
+  /**
+   * Marks a lock as lost because one of its names is lost. The owner keeps the other names until it closes the lock.
+   */
   private void lose(Holding holding, String name, String reason) {
     holding.lose(reason);
     drop(holding, name);

@@ -8,7 +8,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** The id of a database, and the places where it may be. A copy has the rows of its original, but is somewhere else. */
+/**
+ * The id of a database, and the places (server, catalog and schema) where it may be. A copy of the database has the
+ * same id but another place, which is how the client recognizes it.
+ */
 final class Identity {
   private static final int ID_MAX = 999_999_999;
 
@@ -17,9 +20,9 @@ final class Identity {
     boolean test(Statements sql, Long id) throws SQLException;
   }
 
-  /** Null: the table has none. */
+  /** The id that `tranca_numbers` records, or null if it has none. */
   final Long id;
-  /** Where the database was when it was read; null before {@link #at}. */
+  /** The server, catalog and schema where the database was found. Null before {@link #at}. */
   final List<String> place;
   private final Map<String, Set<String>> allowed;
 
@@ -45,7 +48,7 @@ final class Identity {
     Identity found = readWithId(sql, failure);
     if (found != null) return found;
     DatabaseServer.mustBeWritable(sql);
-    // Each statement fails if another process was quicker. Only the result counts.
+    // Each statement fails if another process has run it first, so only the final read decides about success.
     for (String key : List.of("createTable", "insertId")) {
       try {
         sql.execute(key, Map.of("database", 1L + new SecureRandom().nextInt(ID_MAX)));
@@ -68,7 +71,10 @@ final class Identity {
     }
   }
 
-  /** Ties the id to the place of this connection, unless it has one. The code `databaseCopied`: it has another one. */
+  /**
+   * Returns this identity with the connection's place, and records that place if the table has none yet. Throws
+   * `databaseCopied` if the table belongs to another place.
+   */
   Identity at(Statements sql, MayMove mayMove) throws SQLException {
     List<String> here = Place.of(sql).parts;
     Identity known = this;
@@ -80,7 +86,7 @@ final class Identity {
       try {
         sql.execute(sql.dialect.all("insertPlace").get(0), Map.of());
       } catch (SQLException error) {
-        // Another process may have been quicker. Only the result counts.
+        // Another process may have recorded the server first. The next read shows whether it is recorded.
       }
       known = read(sql);
     }
@@ -95,7 +101,7 @@ final class Identity {
     try {
       sql.execute(sql.dialect.all("insertPlace").get(part), Map.of());
     } catch (SQLException error) {
-      // Another process may have been quicker.
+      // The error is harmless if another process has recorded this part first.
       if (!read(sql).allowed.containsKey(Place.PARTS.get(part))) throw error;
     }
     return read(sql);
@@ -109,12 +115,14 @@ final class Identity {
     return mismatch(parts, 0) < 0;
   }
 
-  /** Whether only the server differs, as it does after a failover. */
+  /** Returns true if only the server differs from the recorded place, as it does after a failover. */
   boolean isOtherServer(List<String> parts) {
     return !isAt(parts) && mismatch(parts, 1) < 0;
   }
 
-  /** The first part from `first` on that is not allowed; -1: there is none. */
+  /**
+   * Returns the index of the first part, from `first` on, that the table does not allow. Returns -1 if all are allowed.
+   */
   private int mismatch(List<String> parts, int first) {
     for (int at = first; at < parts.size(); at++) {
       if (!parts.get(at).equals("-") && !allows(Place.PARTS.get(at), parts.get(at))) return at;

@@ -9,7 +9,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** JSON for the emergency gateway, because the JDK has none and this client needs no library. Whole numbers are Longs. */
+/**
+ * A small JSON reader and writer, because the JDK has none and this client has no dependencies. Whole numbers are read
+ * as Long.
+ */
 final class Json {
   private static final int DEPTH_MAX = 32;
   private static final Pattern WORD = Pattern.compile("true|false|null|-?\\d+(\\.\\d+)?([eE][-+]?\\d+)?");
@@ -37,7 +40,7 @@ final class Json {
     return quoted.append('"').toString();
   }
 
-  /** IllegalArgumentException: the text is not one object. */
+  /** Parses a JSON object. Throws IllegalArgumentException if the text is anything else. */
   static Map<String, Object> read(String text) {
     Json json = new Json(text);
     json.expect('{');

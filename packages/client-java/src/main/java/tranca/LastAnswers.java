@@ -4,13 +4,16 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.stream.Collectors;
 
-/** What each address answered last since the cluster served us. An error names it, so that people see the cause. */
+/**
+ * The last answer or error of each address since the cluster last served a request. Error messages list them, so that
+ * people see the cause. Any thread may use it.
+ */
 final class LastAnswers {
   private static final int ADDRESSES_MAX = 256;
 
   private final Map<String, String> answers = new ConcurrentSkipListMap<>();
 
-  /** The address is being asked. An earlier answer stays until the next one comes. */
+  /** Records that the client is trying this address. An earlier answer is kept until the next one arrives. */
   void expect(String address) {
     if (!answers.containsKey(address)) record(address, "no answer yet");
   }
@@ -31,7 +34,7 @@ final class LastAnswers {
     return Map.copyOf(answers);
   }
 
-  /** To be put behind a sentence: empty, or the answers in parentheses. */
+  /** Returns the answers in parentheses, for the end of an error message. Returns an empty text if there are none. */
   String describe() {
     String all = answers.entrySet().stream().map(one -> one.getKey() + ": " + one.getValue()).collect(Collectors.joining("; "));
     return all.isEmpty() ? "" : " (" + all + ")";

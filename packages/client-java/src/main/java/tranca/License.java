@@ -18,32 +18,38 @@ public class License extends Held {
   }
 
   /**
-   * The feature for the kind of processor license that fits this machine: one core, several x86 cores, or several others.
+   * Returns the feature name of the processor license that fits this machine: for one core, several x86 cores, or
+   * several other cores.
    *
-   * @param cores physical ones, as `tranca host cores` counts them
+   * @param cores the number of physical cores, as `tranca host cores` counts them
    */
   public static String processorFeature(int cores) {
     return processorFeature(cores, System.getProperty("os.arch"));
   }
 
-  /** The same for another machine; `architecture` is as `uname -m` or Windows name it. */
+  /** Returns the processor feature for another machine, whose `architecture` is named as by `uname -m` or Windows. */
   public static String processorFeature(int cores, String architecture) {
     if (cores < 1) throw new IllegalArgumentException("cores is " + cores + ", expected a whole number above 0");
     if (cores == 1) return "processor.single";
     return X86.matcher(architecture).matches() ? "processor.x86" : "processor.other";
   }
 
-  /** Which product of the feature's list it is. */
+  /**
+   * Returns the id of the licensed product. For a feature, this is the product that the cluster chose from its list.
+   */
   public long product() {
     return product;
   }
 
-  /** `inUse` counts; `waived` shares a unit that the same user has already; `emergency` was granted without the cluster. */
+  /**
+   * Returns `inUse` if the license takes a unit, `waived` if it shares a unit that the same user already has, and
+   * `emergency` if it was granted without the cluster.
+   */
   public String status() {
     return status;
   }
 
-  /** It is still in use: its idle time begins again. */
+  /** Tells the cluster that the license is still in use, which restarts its idle time. */
   public void renew() {
     request("license.renew");
   }

@@ -26,7 +26,7 @@ import javax.net.ssl.SSLHandshakeException;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 
-/** One connection to one node: frames, TLS, and the greeting. It knows nothing of sessions. */
+/** One connection to one member: frames, TLS, and the greeting. It knows nothing of sessions. */
 final class Line {
   static final long OK = 1;
   static final long REFUSED = 2;
@@ -34,13 +34,16 @@ final class Line {
   static final long PING = 4;
   static final long PONG = 5;
 
-  /** The node does not want us; it will hardly say something else a moment later. */
+  /** A member's refusal of the greeting `hello`. An immediate retry would almost certainly be refused too. */
   static final class HelloRefused extends IOException {
     private static final long serialVersionUID = 1;
-    /** Null unless the credentials are revoked, so that no other node will accept them. */
+    /**
+     * The detail of the refusal if the credentials are revoked, so that no other member accepts them either. Otherwise
+     * null.
+     */
     final transient Map<String, Object> revocation;
 
-    /** @param detail what the node says about it: for `unsupportedVersion`, the versions that it speaks */
+    /** @param detail the member's explanation, such as its protocol versions for `unsupportedVersion` */
     HelloRefused(Object cause, Object detail) {
       super("hello was refused: " + cause + " " + detail);
       boolean isFinal = detail instanceof Map && Boolean.TRUE.equals(Fields.of(detail).get("isFinal"));
@@ -48,7 +51,7 @@ final class Line {
     }
   }
 
-  /** No machine has taken the connection in time. */
+  /** Thrown if no machine has accepted the TCP connection in time. */
   static final class NotReached extends SocketTimeoutException {
     private static final long serialVersionUID = 1;
 
@@ -57,7 +60,7 @@ final class Line {
     }
   }
 
-  /** Called by a thread of the line. */
+  /** The receiver of a connection's messages. Its methods run on the connection's reading thread. */
   interface Receiver {
     void onMessage(Line line, List<?> message) throws InterruptedException;
 
@@ -70,15 +73,15 @@ final class Line {
   private static final byte[] PING_FRAME = frame(List.of(PING, 0));
 
   final String address;
-  /** The address for people: with the machine, if its name stands for several. */
+  /** The address as error messages show it. It includes the IP address if the host name has several. */
   final String label;
   final Map<String, Object> welcome;
   final View view;
-  /** How long the other machine needed to take the connection. */
+  /** The time that the TCP handshake took. */
   final long connectNs;
   /** The IP address and the port of the remote end of this connection. */
   final SocketAddress peer;
-  /** Without TLS: to close it never waits for a peer that does not read. */
+  /** The TCP socket below TLS. Closing it never blocks, unlike closing a TLS socket whose peer does not read. */
   private final Socket transport;
   private final Socket socket;
   private final DataInputStream in;
@@ -98,16 +101,16 @@ final class Line {
     this.welcome = welcome;
   }
 
-  /** Where and how a connection is tried. */
+  /** The target and the time limits of one connection attempt. */
   static final class Attempt {
     final String address;
     final InetAddress machine;
     final String label;
-    /** For the connection, and the same time for the greeting. */
+    /** The time limit for the TCP connection, and again for the greeting. */
     final int timeoutMs;
-    /** However long the node may take: a machine that is there answers soon. */
+    /** A further limit for only the TCP connection. A running machine accepts it soon, even if its member is busy. */
     int connectMs = CONNECT_TIMEOUT_MS;
-    /** A follower is asked to relay the connection to the leader. */
+    /** True to ask a follower to relay the connection to the leader. */
     boolean relay;
 
     Attempt(String address, InetAddress machine, String label, int timeoutMs) {
@@ -118,7 +121,7 @@ final class Line {
     }
   }
 
-  /** Connects, and says hello. */
+  /** Connects to a member, and exchanges the greeting `hello`. */
   static Line dial(Attempt attempt, DialOptions options) throws IOException {
     options.mustNotExpose(attempt.address);
     boolean hasOddNames = options.hasOddNames;
@@ -172,7 +175,9 @@ final class Line {
     return (int) left;
   }
 
-  /** The chain of the node's certificate is always verified, and its name before anything is sent. */
+  /**
+   * Performs the TLS handshake. It verifies the chain and the name of the member's certificate before any data is sent.
+   */
   private static SSLSocket secure(Socket plain, Address target, DialOptions options, boolean hasOddNames) throws IOException {
     String name = options.serverName == null ? target.host : options.serverName;
     SSLSocket socket = (SSLSocket) options.tls.getSocketFactory().createSocket(plain, name, target.port, true);
@@ -199,7 +204,9 @@ final class Line {
     return frame(Arrays.asList(0, 0, Collections.emptyList(), row.get(0)));
   }
 
-  /** The length and the value. IllegalArgumentException: it is larger than a frame may be. */
+  /**
+   * Encodes a message with its length in front. Throws IllegalArgumentException if it exceeds the limit for a frame.
+   */
   static byte[] frame(List<?> value) {
     byte[] body = MessagePack.pack(value);
     int max = Contract.PROTOCOL.limit("frameSizeMax");
@@ -221,7 +228,10 @@ final class Line {
     return (List<?>) value;
   }
 
-  /** Waits until the node names a leader. Empty: it has not in this time, and the line is of no more use. */
+  /**
+   * Waits until the member names a leader, and returns that event. Returns an empty map after the timeout, and the
+   * caller must then close the connection.
+   */
   Map<String, Object> nextLeader(int timeoutMs) throws IOException {
     long untilNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMs);
     try {
@@ -240,7 +250,7 @@ final class Line {
     }
   }
 
-  /** From now on a thread reads. */
+  /** Starts the thread that reads this connection's messages. */
   void start(Receiver receiver) {
     Threads.start("tranca-read", () -> readAll(receiver));
   }
@@ -261,7 +271,7 @@ final class Line {
       try {
         writeAll();
       } catch (IOException | InterruptedException error) {
-        // The reading thread notices.
+        // The connection is closed below, so the reading thread reports the failure.
       } finally {
         close();
       }
@@ -292,7 +302,10 @@ final class Line {
     if (!hasWriter.getAndSet(true)) startWriter();
   }
 
-  /** A connection that only stands by needs no thread for this: the socket has room for one ping at a time. */
+  /**
+   * Sends a ping. An idle standby connection needs no writing thread for that, because one ping always fits into the
+   * socket's buffer.
+   */
   void ping() {
     try {
       if (hasWriter.get()) unsent.add(List.of(PING_FRAME));
@@ -307,7 +320,7 @@ final class Line {
     try {
       transport.close();
     } catch (IOException error) {
-      // It is gone in any case.
+      // The socket is unusable even if its close fails.
     }
   }
 }

@@ -11,7 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** One lock or several that were taken together. It is lost with any one of its names. */
+/** A lock on one or several names that were taken together. It counts as lost as soon as one of its names is lost. */
 public final class Lock extends Held {
   /** The names that the cluster has granted to this call. Without any, the lock has no session, and sends no request. */
   final Set<String> ownNames;
@@ -21,7 +21,7 @@ public final class Lock extends Held {
   volatile boolean isOpen = true;
   volatile boolean isExclusive;
   private final Caller caller;
-  /** The locks that this call was proven to be inside. */
+  /** The enclosing locks that this call is proven to be part of. */
   private volatile List<Lock> parents;
   /** The number of locks that use this lock's grant: this one, and those that have borrowed it. The last one releases it. */
   private final AtomicInteger users = new AtomicInteger(1);
@@ -60,8 +60,8 @@ public final class Lock extends Held {
   }
 
   /**
-   * Exclusive becomes shared: others read as well, and nobody gets in between. A re-entrant name stays exclusive while its owner has
-   * another exclusive lock on it. Names of an enclosing lock do not change.
+   * Turns the exclusive lock into a shared one, without releasing it in between. A re-entrant name stays exclusive
+   * while its owner has another exclusive lock on it. Names of an enclosing lock do not change.
    *
    * @throws TrancaException `invalid` while a call within this lock uses its names
    */
@@ -71,7 +71,8 @@ public final class Lock extends Held {
     closing.lock();
     try {
       if (!isOpen) throw new RefusedException("lock.downgrade", "notHolder", Map.of("name", ownNames.iterator().next()));
-      // Cleared before the users are counted: a call that borrows the lock meanwhile is either counted, or finds it shared.
+      // Clear the flag before counting the users. A call that borrows the lock meanwhile is then either counted, or
+      // finds it shared.
       isExclusive = false;
       if (users.get() > 1) {
         isExclusive = fields.get("mode").equals("exclusive");
@@ -103,7 +104,7 @@ public final class Lock extends Held {
     proven.addAll(used());
   }
 
-  /** Adds a user of this lock's grant. Returns false if the last one has left. */
+  /** Adds a user of this lock's grant. Returns false if the last user has already released the grant. */
   boolean lend() {
     return users.getAndUpdate(count -> count == 0 ? 0 : count + 1) > 0;
   }
@@ -115,7 +116,7 @@ public final class Lock extends Held {
     throw session.hasEnded() ? session.endError() : new RefusedException("lock.acquire", "notHolder", Map.of("reason", reason));
   }
 
-  /** Throws if the work of one of these blocks still runs, although another call may have got its lock. */
+  /** Throws if one of these blocks is still running although its lock is no longer certain to be held. */
   static void mustAllowCommit(List<Lock> blocks) {
     for (Lock block : blocks) {
       for (Lock lock : block.used()) {
@@ -130,7 +131,7 @@ public final class Lock extends Held {
 
   @Override
   void giveBack() {
-    // A `close` that is repeated after an error has already ended its uses.
+    // If `close` is repeated after an error, the first call has already reduced the counts of users.
     int uses = isOpen ? 1 : 0;
     isOpen = false;
     parents = List.of();
@@ -138,7 +139,10 @@ public final class Lock extends Held {
     if (failure != null) throw failure;
   }
 
-  /** Ends uses of each of these locks, and releases the grants that nobody uses any more. Returns the first error, or null. */
+  /**
+   * Subtracts `uses` from each lock's count of users, and releases the grants without users. Returns the first error,
+   * or null.
+   */
   static TrancaException leave(List<Lock> locks, int uses) {
     TrancaException failure = null;
     for (Lock lock : locks) {
@@ -157,7 +161,7 @@ public final class Lock extends Held {
     try {
       super.giveBack();
     } catch (RefusedException refusal) {
-      // The cluster releases all names or none.
+      // The cluster releases all names or none. So if one name was lost, release the others one by one.
       if (refusal.code().equals("notHolder") && ownNames.size() > 1) ownNames.forEach(this::giveBackIfHeld);
       throw refusal;
     }
@@ -169,7 +173,7 @@ public final class Lock extends Held {
     try {
       session.giveBack(session.pendingOf("lock.release", one));
     } catch (RefusedException refusal) {
-      // This name was lost.
+      // This name was lost, so there is nothing to release.
     }
   }
 }

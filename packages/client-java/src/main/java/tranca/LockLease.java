@@ -19,23 +19,26 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * An exclusive lock that is held for a time, whatever becomes of the process. It survives {@code close()} and a crash.
+ * An exclusive lock that is held for a time, even if the process ends. It survives {@code close()} and a crash.
  *
  * <pre>{@code
  * if (tranca.lockLease("nightly").tryAcquire(Duration.ofHours(1))) nightly();
  * }</pre>
  */
 public final class LockLease {
-  // A lease is a session without a connection that holds the lock. All clients make the same session from the same key and names:
-  // see docs/scheduled-jobs.md. Until lock.lease gives it its time, it ends two seconds after its last request. So a call that
-  // fails or dies on the way has nothing to give back.
+  // In the cluster, a lease is a session without a connection that holds the lock. All clients derive the same session
+  // from the same key and names: see docs/scheduled-jobs.md. Until `lock.lease` sets its duration, that session expires
+  // two seconds after its last request. So a call that fails halfway needs no cleanup.
 
   private static final String HOLDER = "lease";
   private static final int KEY_SIZE = 16;
   private static final long TTL_MS = 2_000;
   private static final Duration DURATION_MAX = Duration.ofHours(24);
   private static final long HEARTBEAT_NS = TimeUnit.MILLISECONDS.toNanos(500);
-  /** The session may end between two steps, for example in a change of leader. A call that does not wait begins anew so often. */
+  /**
+   * The most attempts of an `acquire` that does not wait. The lease's session may end between two steps, for example in
+   * a failover, and the call then starts again.
+   */
   private static final int TRIES_MAX = 3;
   private static final Set<String> BUSY = Set.of("held", "timeout", "lockDelay");
   private static final SecureRandom RANDOM = new SecureRandom();
@@ -63,7 +66,10 @@ public final class LockLease {
     this.isKeyGiven = isKeyGiven;
   }
 
-  /** The same names with this key, which is any text. Objects with the same names and key are the same holder, in every process. */
+  /**
+   * Returns a lease of the same names with this key, which may be any text. Objects with the same names and key are the
+   * same holder, in every process.
+   */
   public LockLease withKey(String key) {
     return new LockLease(caller, namespace, names, key, true);
   }
@@ -80,8 +86,8 @@ public final class LockLease {
   }
 
   /**
-   * With the key and the names, another process of the same client name renews or releases the lease. Without {@link #withKey}, the
-   * key is random, and changes with each later `acquire` that succeeds.
+   * Returns the key. With it and the names, another process with the same client name can renew or release the lease.
+   * Without {@link #withKey}, the key is random, and changes with each later `acquire` that succeeds.
    */
   public String key() {
     return key;
@@ -91,20 +97,23 @@ public final class LockLease {
     return names;
   }
 
-  /** The fencing token of the last {@link #acquire} or {@link #renew} of this object; 0 before. */
+  /** Returns the fencing token of this object's last {@link #acquire} or {@link #renew}, or 0 before the first one. */
   public long token() {
     return token;
   }
 
-  /** As {@link #acquire(Duration, Duration)}, without a wait. */
+  /** Takes the lease as {@link #acquire(Duration, Duration)} does, but does not wait for a busy name. */
   public void acquire(Duration duration) {
     acquire(duration, Duration.ZERO);
   }
 
   /**
-   * Takes all names or none, for `duration` from the grant: at least 2 s, and at most 24 h. If a given key has the lease already, its
-   * time begins anew. Without {@link #withKey}, each call is a new holder, so prolong a lease with {@link #renew}. Refused `held`, or
-   * `timeout` when the wait is over. After an error that is no refusal, the lease may be held: {@link #release} ends it.
+   * Takes all names or none. If a given key already has the lease, its time starts again. Without {@link #withKey},
+   * each call is a new holder, so extend a lease with {@link #renew}. After an error other than a refusal, the lease
+   * may be held, and {@link #release} ends it.
+   *
+   * @param duration the time from the grant until the lease ends: at least 2 s, and at most 24 h
+   * @throws RefusedException `held` without a wait, or `timeout` when the wait is over
    */
   public void acquire(Duration duration, Duration wait) {
     Map<String, Object> terms = terms(duration);
@@ -119,7 +128,7 @@ public final class LockLease {
       try {
         awaitGrant(session, Map.of("owner", HOLDER, "locks", locks, "waitMs", leftMs));
         key = holder;
-        // From here on, an interrupt does not end the call: its error would hide a lease of hours.
+        // The last step ignores interrupts. Otherwise the caller could get an error although it holds a lease of hours.
         token = (Long) ask(session, "lock.lease", terms).get("token");
         return;
       } catch (RefusedException refusal) {
@@ -129,12 +138,15 @@ public final class LockLease {
     }
   }
 
-  /** As {@link #tryAcquire(Duration, Duration)}, without a wait. */
+  /** Tries to take the lease as {@link #tryAcquire(Duration, Duration)} does, but does not wait for a busy name. */
   public boolean tryAcquire(Duration duration) {
     return tryAcquire(duration, Duration.ZERO);
   }
 
-  /** As {@link #acquire(Duration, Duration)}, but false if somebody else has one of the names. */
+  /**
+   * Takes the lease as {@link #acquire(Duration, Duration)} does, but returns false if another holder has one of the
+   * names.
+   */
   public boolean tryAcquire(Duration duration, Duration wait) {
     try {
       acquire(duration, wait);
@@ -146,20 +158,26 @@ public final class LockLease {
   }
 
   /**
-   * The lease ends `duration` from now, which may be earlier or later than before. Less than 2 s, also zero or less, counts as 2 s.
-   * Refused `notHolder` if it has ended.
+   * Sets the lease to end `duration` from now, which may be earlier or later than before. A duration below 2 s counts
+   * as 2 s.
+   *
+   * @throws RefusedException `notHolder` if the lease has ended
    */
   public void renew(Duration duration) {
     Map<String, Object> terms = terms(duration.isNegative() || duration.isZero() ? Duration.ofMillis(1) : duration);
     token = prolong(begin(key), terms);
   }
 
-  /** Frees what this key still holds. False if that was not every name. The lease of another key stays. */
+  /**
+   * Releases the names that this key still holds. Returns false if it did not hold them all. Other holders keep their
+   * names.
+   */
   public boolean release() {
     Map<String, Object> session = begin(key);
     boolean wasHeld = true;
     try {
-      // If this proves that it is held, the lease ends within two seconds even if the next request is lost.
+      // Shorten the lease first. That shows whether it is held, and ends it within two seconds even if the close is
+      // lost.
       prolong(session, terms(Duration.ofMillis(1)));
     } catch (RefusedException refusal) {
       if (!refusal.code().equals("notHolder")) throw refusal;
@@ -184,7 +202,7 @@ public final class LockLease {
     return Owner.msOf(duration);
   }
 
-  /** Gives the token. */
+  /** Sets the lease's remaining time, and returns its fencing token. */
   private long prolong(Map<String, Object> session, Map<String, Object> terms) {
     try {
       return (Long) ask(session, "lock.lease", terms).get("token");
@@ -211,7 +229,10 @@ public final class LockLease {
     return carrier.await(send(carrier, session, operation, fields), Wait.UNINTERRUPTIBLE);
   }
 
-  /** A request keeps its place in the queue only while its session gives signs of life. */
+  /**
+   * Asks for the lock, and waits for the grant. It renews the lease's session meanwhile, because the request would
+   * leave the queue when that session expires.
+   */
   private void awaitGrant(Map<String, Object> session, Map<String, Object> fields) {
     Session carrier = caller.live(Wait.INTERRUPTIBLE);
     Pending request = send(carrier, session, "lock.acquire", fields);

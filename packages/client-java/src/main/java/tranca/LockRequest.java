@@ -76,7 +76,7 @@ public final class LockRequest {
     return within(lock == null ? null : lock.lock);
   }
 
-  /** As {@link #within(LockView)}, for a lock of {@link Owner#lock}. */
+  /** Says that the call is part of the work of a lock from {@link Owner#lock}: see {@link #within(LockView)}. */
   public LockRequest within(Lock lock) {
     return nested(Objects.requireNonNull(lock, "within: null, expected a lock, or a call of withinNothing"), false);
   }

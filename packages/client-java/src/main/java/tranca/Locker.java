@@ -10,8 +10,8 @@ import java.util.Set;
 /** Takes the locks of one owner. A call borrows the names of the locks that it is proven to be inside, and asks the cluster for the rest. */
 final class Locker {
   /**
-   * Who holds a lock. With CALL, each call is a holder of its own. ONLY_CALL is the same for an owner that serves one call, and so
-   * has no handles that could be a hint. With OWNER, the lock is re-entrant.
+   * The holder of a lock. With CALL, each call is a separate holder. ONLY_CALL is the same for an owner that exists for
+   * one call, and so has no other locks. With OWNER, the owner is the holder, so the lock is re-entrant.
    */
   enum Holder { CALL, ONLY_CALL, OWNER }
 
@@ -22,7 +22,10 @@ final class Locker {
   private final Caller caller;
   private final String owner;
   private final Holder holder;
-  /** The field `lease` of a save, or null. Only the cluster can check it, so a save borrows no name. */
+  /**
+   * The field `lease` for a {@link UserLease#save}, or null. Only the cluster can check the lease, so a save never
+   * borrows a name.
+   */
   private final Map<String, Object> lease;
 
   Locker(Caller caller, String owner, Holder holder) {
@@ -46,7 +49,10 @@ final class Locker {
     }
   }
 
-  /** @param isBlock false for a handle, which the program releases itself */
+  /**
+   * Takes the names of a request. `isBlock` is true for `withLock`, and false for a lock that the program releases
+   * itself.
+   */
   Lock take(LockRequest request, boolean isBlock, Wait patience) {
     List<Lock> parents = parentsOf(request, isBlock);
     Set<Lock> proven = new LinkedHashSet<>();
@@ -116,7 +122,8 @@ final class Locker {
     List<Long> hints = tokensOf(hinted, live);
     hints.removeAll(proofs);
     if (!proofs.isEmpty()) asked.put("proofs", proofs);
-    // Even an empty list makes the owner's handles hints.
+    // The field is sent even if it is empty, because its presence makes the cluster treat the owner's other locks as
+    // hints.
     if (!hints.isEmpty() || (holder != Holder.ONLY_CALL && !request.isDetached)) asked.put("hints", hints);
     return live.request(live.pendingOf("lock.acquire", asked).granting(holding), patience);
   }

@@ -5,14 +5,17 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A session that a connector has given up, and that the cluster may still have. A new leader gives it its full time to live, so
- * what it holds would stand in the way of the connector's next session.
+ * A session that a connector has given up, but that the cluster may still have. A new leader restarts its time to live,
+ * so its locks and licenses would block the connector's next session unless it is closed.
  */
 final class LostSession {
-  /** Larger than any id that the session has used. Otherwise the request would be stale. */
+  /**
+   * The request id for `session.close`. It is larger than any id that the session has used, so it is never refused as
+   * stale.
+   */
   static final long CLOSE_ID = (1L << 53) - 1;
 
-  /** Until then, the application may still work under its locks. */
+  /** The earliest time for closing the session. Until then, the application may still be working under its locks. */
   final long closeAtNs;
   private final long number;
   private final byte[] key;
@@ -29,7 +32,7 @@ final class LostSession {
     return new Pending("session.resume", Map.of("session", number, "key", key, "outstanding", List.of()));
   }
 
-  /** As a gateway names sessions. */
+  /** Returns the session's name in the format of the HTTP gateway. */
   String name() {
     return number + "-" + ttlMs + "-" + String.format("%032x", new BigInteger(1, key));
   }

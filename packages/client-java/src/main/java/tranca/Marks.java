@@ -8,8 +8,9 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The last mark that each cluster gave to this process. It proves later how far the cluster had come. All sessions with the
- * same addresses share a mark, so a new session shows what a lost one has seen.
+ * The last mark that each cluster has sent to this process. A mark is a record of the cluster's progress, and showing
+ * it later reveals a cluster that was set back to older data. All sessions with the same addresses share one mark, so
+ * it survives the loss of a session.
  */
 final class Marks {
   private static final int CLUSTERS_MAX = 64;
@@ -25,7 +26,7 @@ final class Marks {
     }
   }
 
-  /** Nobody waits for the answer, so the request needs no number of its own. */
+  /** Sends the cluster's last mark, if there is one. The request has the id 0, because nobody waits for its answer. */
   static void show(Collection<String> addresses, Line line) {
     byte[] mark = LAST.get(Set.copyOf(addresses));
     if (mark == null) return;

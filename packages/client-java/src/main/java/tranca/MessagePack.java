@@ -21,7 +21,7 @@ final class MessagePack {
 
   private MessagePack() {}
 
-  /** One value in its shortest form. IllegalArgumentException: it is of another type. */
+  /** Encodes a value in its shortest form. Throws IllegalArgumentException for an unsupported type. */
   static byte[] pack(Object value) {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream(64);
     try {
@@ -82,7 +82,10 @@ final class MessagePack {
     }
   }
 
-  /** `below` sizes stand in the head itself; `one` is the head with a size of one byte, 0 if there is none. */
+  /**
+   * Writes the type and size of a value. A size under `below` is merged into the byte `head`. `one` and `two` are the
+   * type bytes for sizes of one and two bytes, and `one` is 0 if the type has no such form.
+   */
   private static void writeHead(DataOutputStream out, int size, int head, int below, int one, int two)
       throws IOException {
     if (size < below) out.writeByte(head | size);
@@ -107,7 +110,7 @@ final class MessagePack {
     }
   }
 
-  /** The one value that the bytes are. IllegalArgumentException: they are not exactly that. */
+  /** Decodes one value. Throws IllegalArgumentException if the bytes are malformed, incomplete or too many. */
   static Object unpack(byte[] bytes) {
     ByteBuffer data = ByteBuffer.wrap(bytes);
     Object value = read(data, 0);
@@ -171,7 +174,7 @@ final class MessagePack {
   }
 
   private static List<Object> readList(ByteBuffer data, long size, int depth) {
-    // Every item has a byte at least: nobody makes us reserve room for what does not come.
+    // Each item needs at least one byte. Check that first, so that a false size cannot make us allocate a huge list.
     if (size > data.remaining()) throw cutOff();
     List<Object> items = new ArrayList<>((int) size);
     for (long at = 0; at < size; at++) items.add(read(data, depth + 1));

@@ -8,7 +8,10 @@ import java.util.Collection;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** The errors that all clients have for numbers in a transaction. A line of `mistakes.txt` is a name, a code and a text. */
+/**
+ * The errors about numbers in a transaction that all client libraries share. Each line of `mistakes.txt` has a name, a
+ * code and a text.
+ */
 final class Mistake {
   private static final List<String> LINES = load();
 
@@ -27,12 +30,12 @@ final class Mistake {
     return of("databaseCopied", "the " + part + " \"" + String.join("\" or \"", expected) + "\", and is in \"" + found + "\" now");
   }
 
-  /** A physical copy is in the place of its original. */
+  /** Returns the error for a physical copy of a database, which reports the same place as its original. */
   static TrancaException originalInUse(long database) {
     return of("originalInUse", database);
   }
 
-  /** The codes with which database drivers report this kind of error. */
+  /** Returns the codes with which database drivers report this kind of error. */
   static List<String> driverCodes(String kind) {
     return List.of(lineOf("codes." + kind).split(" ", 2)[1].split(" "));
   }

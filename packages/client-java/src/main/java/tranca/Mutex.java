@@ -18,14 +18,17 @@ import java.util.concurrent.locks.Condition;
 public final class Mutex implements java.util.concurrent.locks.Lock {
   /** How long `tryLock` waits beyond its time for a cluster that does not answer. It covers a change of the leader. */
   private static final long GRACE_NS = TimeUnit.SECONDS.toNanos(3);
-  /** The longest wait that the cluster counts itself. */
+  /** The longest time limit that the cluster accepts for a wait. The client itself times longer waits. */
   private static final long QUEUE_MAX_NS = TimeUnit.MILLISECONDS.toNanos(Contract.PROTOCOL.limit("waitMaxMs"));
-  /** The refusals that mean "not now". */
+  /** The refusals which mean that the lock is busy, so that `tryLock` returns false. */
   private static final Set<String> BUSY = Set.of("held", "timeout", "lockDelay");
-  /** Numbers the owners. Each lock and unlock writes it, which orders memory between threads of different clients too. */
+  /**
+   * The counter for unique owner names. Each lock and unlock also writes it, which gives threads of different clients
+   * the memory ordering of a Java lock.
+   */
   private static final AtomicLong TURNS = new AtomicLong();
 
-  /** What the threads of one client hold, by {@link Threads#currentTask} and name. */
+  /** The mutexes that the threads of one client hold, indexed by {@link Threads#currentTask} and name. */
   static final class Entries {
     private final Map<Map.Entry<Object, String>, Entry> all = new ConcurrentHashMap<>();
   }
@@ -51,7 +54,11 @@ public final class Mutex implements java.util.concurrent.locks.Lock {
     this.name = Objects.requireNonNull(name, "mutex: null, expected a name");
   }
 
-  /** The grant of the current thread, with its token and its loss. IllegalMonitorStateException: the thread has not locked it. */
+  /**
+   * Returns the current thread's grant, which has the fencing token and reports a loss.
+   *
+   * @throws IllegalMonitorStateException if the thread has not locked the mutex
+   */
   public Lock held() {
     return own().lock;
   }

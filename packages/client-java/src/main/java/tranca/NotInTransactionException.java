@@ -1,6 +1,9 @@
 package tranca;
 
-/** A number was drawn on a connection without a transaction: a rollback of its document could not take it back. */
+/**
+ * Thrown by a draw on a connection that is in no transaction. The number could not be rolled back with its document
+ * there.
+ */
 public final class NotInTransactionException extends IllegalArgumentException {
   private static final long serialVersionUID = 1;
 
@@ -8,7 +11,7 @@ public final class NotInTransactionException extends IllegalArgumentException {
     super(Mistake.of("notInTransaction").getMessage());
   }
 
-  /** As {@link TrancaException#code}. */
+  /** Returns `notInTransaction`, in the manner of {@link TrancaException#code}. */
   public String code() {
     return "notInTransaction";
   }

@@ -27,52 +27,66 @@ final class NumberTable {
   /** The code of the warning `ER_WARNING_NOT_COMPLETE_ROLLBACK` of MariaDB and MySQL. */
   private static final int INCOMPLETE_ROLLBACK = 1196;
 
-  /** What the table says of a reservation. */
+  /** The outcome of a reservation, according to the table. */
   enum Outcome {
-    /** Its transaction has committed the number. */
+    /** The reservation's own transaction has committed the number. */
     USED,
     /** Another transaction has committed the number: in emergency mode, before a restore, or after it was returned. */
     USED_BY_ANOTHER,
     ABORTED
   }
 
-  /** Whether a COMMIT would store a row. */
+  /** Whether an open transaction still has a number's row, so that its COMMIT would store it. */
   enum Kept {
     YES,
     NO,
-    /** The question could fail other transactions. */
+    /** The row was not read, because the read could fail other transactions. */
     UNKNOWN
   }
 
-  /** Work of the library on one connection. */
+  /** A piece of the library's work that runs on one connection. */
   interface Step<T> {
     T run(Statements sql) throws SQLException;
   }
 
-  /** Some engines let a tombstone wait for an open transaction without a limit. JDBC counts in seconds. */
+  /**
+   * The time limit, in seconds, for the statements that decide an outcome. Without it, some engines let the INSERT of a
+   * tombstone wait for an open transaction without end.
+   */
   static final int DECIDE_TIMEOUT_S = 1;
   static final int STATEMENT_TIMEOUT_S = 60;
-  /** How the statement `commit` fails in another transaction. */
+  /**
+   * The SQL state with which the dialect's statement `commit` fails if it runs in another transaction than the expected
+   * one.
+   */
   private static final String BAD_TEXT = "22P02";
   private static final String OTHER_TRANSACTION = "tranca/transactionLost";
 
-  /** Tells this database from others that use the same sequences. */
+  /** The id that tells this database apart from others that use the same sequences. */
   final long id;
   final Dialect dialect;
-  /** A draw has met another server with this table, and {@link #guarded} has not followed it yet. */
+  /** True if a draw has found this table on another server, and {@link #guarded} has not recorded that server yet. */
   volatile boolean hasMoved;
-  /** Its id is that of the last look: a migration may have changed or removed it. */
+  /**
+   * The table's identity at the last read. Its id may differ from {@link #id}, because a migration may have changed or
+   * removed it.
+   */
   private volatile Identity identity;
-  /** False since an INSERT has written its row without giving it. */
+  /**
+   * True while INSERT statements return their rows. It becomes false after one has written a row and returned nothing.
+   */
   private volatile boolean givesRows = true;
-  /** The database has said that a connection of the pool without autocommit is in a transaction. */
+  /** True once the database has confirmed that a pooled connection without autocommit really is in a transaction. */
   private volatile boolean isPoolProven;
-  /** The statements `useWithServer` and `commit` work with this table and driver. */
+  /** True if this table and driver support the faster statements `useWithServer` and `commit`. */
   private final boolean isQuick;
   private final boolean hasEpoch;
-  /** The INSERT of a draw can give the epoch, with the clause `returningEpoch`. */
+  /** True if the INSERT of a draw can also return the {@link Epoch}, with the clause `returningEpoch`. */
   private volatile boolean returnsEpoch;
-  /** The identity with which a draw has last found its table in the right place, that table, and the start of its server. */
+  /**
+   * The identity, the table and the server's start time for which a draw has last verified the place. Draws that see
+   * the same values skip that check.
+   */
   private volatile List<Object> checked;
 
   private NumberTable(Dialect dialect, Identity identity, boolean isQuick, boolean hasEpoch, boolean isPlain) {
@@ -84,7 +98,10 @@ final class NumberTable {
     this.identity = identity;
   }
 
-  /** Without a cluster to ask, another server counts as a copy. */
+  /**
+   * Opens the table without a cluster. Only the cluster can accept a new server, so an unrecorded server counts as a
+   * copy.
+   */
   static NumberTable open(Connection connection) throws SQLException {
     return open(connection, (sql, id) -> false);
   }
@@ -94,7 +111,7 @@ final class NumberTable {
     Dialect dialect = detect(connection);
     if (dialect == Dialect.GENERIC) {
       Identity.readOrCreate(new Statements(connection, dialect).within(STATEMENT_TIMEOUT_S).alone());
-      // The connection works now, so it was no passing error that hid the engine.
+      // Detect the engine again on a connection that is known to work, in case a temporary error hid it the first time.
       dialect = detect(connection);
     }
     Statements unguarded = new Statements(connection, dialect).within(STATEMENT_TIMEOUT_S);
@@ -118,8 +135,9 @@ final class NumberTable {
   }
 
   /**
-   * Gives a test for the epoch of a draw: whether the table still has every COMMIT since then. No epoch passes it after
-   * {@link #refresh} has found the table emptied. The statement `recovered` can be slow, so call this only after a row was missed.
+   * Returns a test that says whether the table still has every COMMIT since the epoch of a draw. No epoch passes it
+   * after {@link #refresh} has found the table emptied. The statement `recovered` can be slow, so call this only after
+   * a row was found missing.
    */
   Predicate<Epoch> hasLostNothing(Statements sql) throws SQLException {
     if (!hasEpoch || !Objects.equals(identity.id, id)) return draw -> false;
@@ -129,7 +147,10 @@ final class NumberTable {
     return draw -> draw.server.equals(server) && recoveredUs <= draw.clockUs;
   }
 
-  /** For an engine without ids of transactions: whether the one that has read this epoch is proven to be still open. */
+  /**
+   * Returns true if the transaction that has read this epoch is provably still open. It serves engines without
+   * transaction ids.
+   */
   boolean hasLasted(Statements sql, Epoch epoch) throws SQLException {
     if (epoch == null || epoch.rollbacks.equals("-")) return false;
     List<String> row = sql.select("epoch", Map.of()).get(0);
@@ -137,7 +158,10 @@ final class NumberTable {
     return now.server.equals(epoch.server) && now.rollbacks.equals(epoch.rollbacks) && new Place(row).isInside(sql);
   }
 
-  /** This driver takes two statements in one text, and sends no COMMIT when the server has ended the transaction. */
+  /**
+   * Returns true for PostgreSQL's own JDBC driver. It accepts two statements in one text, and sends no COMMIT after the
+   * server has ended the transaction.
+   */
   private static boolean isOfPgJdbc(Connection connection) throws SQLException {
     return "PostgreSQL JDBC Driver".equals(connection.getMetaData().getDriverName());
   }
@@ -149,7 +173,7 @@ final class NumberTable {
           return dialect;
         }
       } catch (SQLException error) {
-        // It is another engine.
+        // The database does not understand this dialect, so try the next one.
       }
     }
     return Dialect.GENERIC;
@@ -166,14 +190,14 @@ final class NumberTable {
   }
 
   /**
-   * Records the number as used, in the transaction of its document. Gives the id of that transaction; null: the number is on
-   * a document already, or its reservation has a tombstone.
+   * Records the number as used, in the transaction of its document, and returns the id of that transaction. Returns
+   * null if another document has the number, or if its reservation has a tombstone.
    */
   String use(Connection connection, Map<String, Object> row) throws SQLException {
     return use(connection, row, false);
   }
 
-  /** @param isPooled the library has taken the connection from the pool, and begun the transaction */
+  /** @param isPooled true if the library has taken the connection from the pool and begun the transaction */
   String use(Connection connection, Map<String, Object> row, boolean isPooled) throws SQLException {
     if (connection.getAutoCommit()) throw new NotInTransactionException();
     Statements sql = on(connection);
@@ -188,13 +212,17 @@ final class NumberTable {
         if (isInside && identity.isAt(given.parts)) return given.transaction;
       }
     } else {
-      // A server that sends no counts, as with NOCOUNT, makes some drivers say 0.
+      // Some drivers report 0 rows if the server sends no counts, as with NOCOUNT. So a read must confirm that the row
+      // is missing.
       if (sql.execute("use", row) <= 0 && !sql.finds("hasRow", row)) return null;
     }
     return checkUse(sql, List.of(row), isPooled);
   }
 
-  /** As {@link #use}, on a connection of the pool. It reads the place only once for each table and server. */
+  /**
+   * Records the number as {@link #use} does, on a connection that the library has taken from the pool. It saves a
+   * statement by checking the place only once for each table and server.
+   */
   void useQuickly(Connection connection, DrawnNumber number) throws SQLException {
     Map<String, Object> row = number.reservation.row;
     if (!isQuick || !givesRows) {
@@ -225,9 +253,8 @@ final class NumberTable {
   }
 
   /**
-   * Commits this transaction and no other, in one trip to the server.
-   *
-   * @return false: the connection is in another transaction, and nothing was committed
+   * Commits in one round trip, but only if the connection is still in this transaction. Otherwise it commits nothing,
+   * and returns false.
    */
   boolean commitOnly(Connection connection, String transaction) throws SQLException {
     try {
@@ -239,7 +266,10 @@ final class NumberTable {
     }
   }
 
-  /** As {@link #use}, for rows of one counter in one statement. It removes from the list the rows that it has not written. */
+  /**
+   * Records several numbers of one counter as {@link #use} does, in one statement. Removes the rows that were not
+   * written from the list.
+   */
   String useMany(Connection connection, List<Map<String, Object>> rows) throws SQLException {
     if (rows.size() == 1) return use(connection, rows.get(0));
     Statements sql = on(connection);
@@ -248,9 +278,10 @@ final class NumberTable {
   }
 
   /**
-   * As {@link #useMany}, in a transaction that the application has begun. On most servers, one statement also gives the epoch.
+   * Records numbers as {@link #useMany} does, in a transaction that the application has begun, and also reads the
+   * epoch. Most servers need one statement for both.
    *
-   * @param onEpoch is called if rows were written and the server has an epoch
+   * @param onEpoch gets the epoch if rows were written and the server has one
    */
   String useInEpoch(Connection connection, List<Map<String, Object>> rows, Consumer<Epoch> onEpoch) throws SQLException {
     if (!hasEpoch) return useMany(connection, rows);
@@ -266,7 +297,8 @@ final class NumberTable {
     List<String> columns = (returned.isEmpty() ? sql.select("epoch", Map.of()) : returned).get(0);
     onEpoch.accept(new Epoch(columns));
     Place place = new Place(columns);
-    // An INSERT with autocommit shows the id of a transaction too. Only the word `open`, or the driver, proves a BEGIN.
+    // An INSERT with autocommit also has a transaction id. Only the word `open`, or the driver's state, proves that a
+    // BEGIN has run.
     boolean isProven = returned.isEmpty() || place.transaction.equals("open") || PgJdbc.isInside(connection);
     return checkUse(sql, rows, false, isProven ? place : Place.of(sql));
   }
@@ -290,7 +322,9 @@ final class NumberTable {
     }
   }
 
-  /** Removes from these rows of one counter those that the table lacks. Only for their holder. */
+  /**
+   * Removes from this list the rows that the table lacks. The rows must be of one counter, and drawn by this process.
+   */
   private void keepPresent(Statements sql, List<Map<String, Object>> rows) throws SQLException {
     Set<List<Object>> used = new HashSet<>();
     for (List<String> found : list(sql, rows)) {
@@ -299,7 +333,10 @@ final class NumberTable {
     rows.removeIf(row -> !used.contains(List.of(row.get("value"), row.get("reservation"))));
   }
 
-  /** Only for the holder, when it will never commit the rows. */
+  /**
+   * Deletes the rows of numbers. Only the process that drew them may do so, once it knows that it will never commit
+   * them.
+   */
   void deleteRows(Statements sql, List<Map<String, Object>> rows) throws SQLException {
     if (rows.size() == 1) sql.execute("deleteRow", rows.get(0));
     else sql.execute(dialect.withRows("deleteRows", rows), Map.of());
@@ -327,32 +364,32 @@ final class NumberTable {
     throw isHere ? new NotInTransactionException() : wrongDatabase(place.parts);
   }
 
-  /** At the beginning of a transaction, for {@link #isSameTransaction}. */
+  /** Marks the start of a transaction, so that {@link #isSameTransaction} can recognize it later. */
   void mark(Connection connection) throws SQLException {
     if (dialect.has("mark")) on(connection).execute("mark", Map.of());
   }
 
   /**
-   * Whether the ROLLBACK that has just run has left rows behind, as it does in a MyISAM table. A document may then have a number
-   * whose row is gone.
+   * Returns true if the ROLLBACK that has just run has left rows behind, as it does in a MyISAM table. A document may
+   * then have a number whose row is gone.
    */
   boolean wasRollbackIncomplete(Connection connection) {
     if (!dialect.has("warnings")) return false;
-    // MySQL cannot prepare this statement.
+    // Use a plain statement, because MySQL cannot prepare this one.
     try (Statement statement = connection.createStatement(); ResultSet rows = statement.executeQuery(dialect.get("warnings").text)) {
       while (rows.next()) {
         if (rows.getInt(2) == INCOMPLETE_ROLLBACK) return true;
       }
       return false;
     } catch (SQLException error) {
-      // The error of the transaction says more.
+      // Ignore this error, because the caller reports the more useful one that has ended the transaction.
       return false;
     }
   }
 
   /**
-   * Whether the transaction of {@link #mark} and {@link #use} still lives. After a deadlock, some engines roll back everything
-   * and begin a new transaction without a word.
+   * Returns true if the transaction of {@link #mark} and {@link #use} is still open. After a deadlock, some engines
+   * roll back everything and silently begin a new transaction.
    *
    * @throws SQLException if the transaction has failed, or the connection is broken
    */
@@ -371,22 +408,27 @@ final class NumberTable {
     return !connection.isValid(STATEMENT_TIMEOUT_S);
   }
 
-  /** Whether the engine has an id for each transaction. */
   boolean hasTransactionIds() {
     return !dialect.has("verify") && dialect != Dialect.GENERIC;
   }
 
-  /** Just before the holder's COMMIT: whether no savepoint has taken the row back. */
+  /** Checks just before a COMMIT that no rollback to a savepoint has removed the row. */
   Kept keepsRow(Connection connection, Map<String, Object> row) throws SQLException {
     return keptOf(on(connection).select("keepsRow", row).get(0));
   }
 
-  /** Whether {@link #keepsRowIn} works with this engine. */
+  /**
+   * Returns true if this engine supports {@link #keepsRowIn}, which checks the transaction and the row in one
+   * statement.
+   */
   boolean checksInOne() {
     return dialect.get("keepsRow").text.contains("place_transaction");
   }
 
-  /** {@link #isSameTransaction} and {@link #keepsRow} in one statement. Null: it is another transaction. */
+  /**
+   * Checks the row as {@link #keepsRow} does. Returns null if the connection is in another transaction than the given
+   * one.
+   */
   Kept keepsRowIn(Connection connection, String transaction, Map<String, Object> row) throws SQLException {
     List<String> found = on(connection).select("keepsRow", row).get(0);
     return found.get(1).equals(transaction) ? keptOf(found) : null;
@@ -399,16 +441,16 @@ final class NumberTable {
 
   // -- on a connection without work of the application ---------------------------------------------------------
 
-  /** Whether the transaction that has just ended on this connection has committed the row. */
+  /** Returns true if the transaction that has just ended on this connection has committed the row. */
   boolean hasCommitted(Connection connection, Map<String, Object> row) throws SQLException {
     return on(connection).within(STATEMENT_TIMEOUT_S).alone().finds("hasRow", row);
   }
 
   /**
-   * Runs `step` with statements that commit one by one. First it makes sure that the connection is in no transaction of the
-   * application, and in this database. The connection stays as it was.
+   * Runs `step` with statements that commit one by one. First it checks that the connection leads to this database, and
+   * is in no transaction of the application. It leaves the connection's settings as they were.
    *
-   * @param beforeEach is called before each statement
+   * @param beforeEach runs before each statement
    */
   <T> T guarded(Connection connection, Runnable beforeEach, Step<T> step) throws SQLException {
     Statements unguarded = on(connection).within(DECIDE_TIMEOUT_S).announcing(beforeEach);
@@ -416,7 +458,7 @@ final class NumberTable {
     Statements sql = unguarded.alone();
     hasMoved = false;
     if (!identity.isAt(place.parts)) follow(sql.within(STATEMENT_TIMEOUT_S), place.parts);
-    // The other dialects have reads that are never dirty.
+    // Only the generic dialect can read uncommitted rows. The statements of the others never do.
     boolean isDirty = dialect == Dialect.GENERIC && connection.getTransactionIsolation() == Connection.TRANSACTION_READ_UNCOMMITTED;
     if (!isDirty) return step.run(sql);
     connection.setTransactionIsolation(Connection.TRANSACTION_READ_COMMITTED);
@@ -427,7 +469,10 @@ final class NumberTable {
     }
   }
 
-  /** Refuses a connection that has work of the application. Otherwise it ends the transaction that its own question began. */
+  /**
+   * Throws `sharedConnection` if the connection is in a transaction of the application. Otherwise returns its place,
+   * and ends the transaction that this check has begun.
+   */
   static Place mustBeOutside(Statements sql) throws SQLException {
     Place place = Place.of(sql);
     if (place.isInside(sql)) throw Mistake.of("sharedConnection");
@@ -435,7 +480,9 @@ final class NumberTable {
     return place;
   }
 
-  /** The database is somewhere else now. That is accepted after a failover, or if its table says that it was moved. */
+  /**
+   * Accepts a new place of the database after a failover, or if the table records the move. Throws for any other place.
+   */
   private void follow(Statements sql, List<String> parts) throws SQLException {
     Identity found;
     try {
@@ -447,7 +494,10 @@ final class NumberTable {
     identity = found.at(sql, (same, own) -> true);
   }
 
-  /** Notes the table's present id, so that it is recognized after a failover although a migration has created it again. */
+  /**
+   * Reads the table's current id. If a migration has created the table again, it is then still recognized after a
+   * failover.
+   */
   void refresh(Statements sql) throws SQLException {
     Long present = Identity.read(sql.within(STATEMENT_TIMEOUT_S)).id;
     identity = identity.withId(present);
@@ -458,32 +508,32 @@ final class NumberTable {
   }
 
   /**
-   * Decides what became of a reservation, whatever its holder does.
+   * Decides the outcome of a reservation. If the table has no row for it, a tombstone ensures that it can never commit.
    *
-   * @throws SQLException if the holder's transaction is still open, or the database is away
+   * @throws SQLException if the reservation's transaction is still open, or the database is unreachable
    */
   Outcome decide(Statements sql, Map<String, Object> row) throws SQLException {
     return decide(sql, row, false);
   }
 
-  /** @param hasEnded the caller is the holder, and will not commit the row any more */
+  /** @param hasEnded true if this process drew the number, and will never commit its row */
   Outcome decide(Statements sql, Map<String, Object> row, boolean hasEnded) throws SQLException {
     List<List<String>> found = sql.select("readRow", row);
     if (found.isEmpty()) {
       if (hasEnded && dialect.isFile()) return outcomeOfUncommitted(sql, row);
-      // A holder has just written on this server itself.
+      // The process that drew the number has just written on this server, so only other processes need the check.
       if (!hasEnded) DatabaseServer.mustBeWritable(sql);
       SQLException refusal = null;
       try {
         sql.execute("tombstone", row);
       } catch (SQLException error) {
-        // Drivers name a violated key in many ways. The row that violated it says the same everywhere.
+        // Drivers report a violated key in many ways. So the next read decides, by finding the conflicting row.
         refusal = error;
       }
       found = sql.select("readRow", row);
       if (found.isEmpty()) throw refusal != null ? refusal : new SQLException("tranca_numbers: a row is not visible yet");
     }
-    // A pool such as PgBouncer may send each statement to another place.
+    // Check the place of this very read, because a pooler such as PgBouncer may send each statement to another server.
     List<String> parts = found.get(0).subList(1, 1 + Place.PARTS.size());
     if (!identity.isAt(parts)) throw wrongDatabase(parts);
     return Statements.number(found.get(0).get(0)) == 0 ? Outcome.USED : outcomeOfUncommitted(sql, row);
@@ -494,8 +544,9 @@ final class NumberTable {
   }
 
   /**
-   * The values of these rows that no transaction has committed. Only for their holder, after the end of its transaction. The last
-   * row gets a tombstone, and a read that sees it is not too old for the others.
+   * Returns the values of these rows that no transaction has committed. Only the process that drew them may call it,
+   * after their transaction has ended. The last row gets a tombstone, and a read that sees this tombstone is recent
+   * enough for the other rows too.
    */
   Set<Object> unusedOf(Statements sql, List<Map<String, Object>> rows) throws SQLException {
     Map<String, Object> last = rows.get(rows.size() - 1);
@@ -511,9 +562,11 @@ final class NumberTable {
   }
 
   /**
-   * Deletes up to a thousand rows of used numbers below `largest` that were reserved before this time; all of these must be
-   * settled. False: there was none. The largest number of a counter stays, because emergency mode counts on from it. Tombstones
-   * stay, because a process may sleep for any time.
+   * Deletes up to a thousand rows of used numbers below `largest` that were reserved before `beforeMs`. All such
+   * numbers must be settled. Returns false if there was no such row.
+   *
+   * <p>The largest number of a counter stays, because emergency mode continues from it. Tombstones stay too, because a
+   * paused process may try to commit at any later time.
    */
   boolean prune(Statements sql, String counter, String largest, long beforeMs) throws SQLException {
     Statements patient = sql.within(STATEMENT_TIMEOUT_S);

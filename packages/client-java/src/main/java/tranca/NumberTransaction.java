@@ -13,36 +13,45 @@ import javax.sql.DataSource;
 
 /** One call of {@link Numbers#transaction}: it begins and ends the transaction, and settles its numbers. */
 final class NumberTransaction implements Numbers.Draw {
-  /** Fewer numbers are settled one by one. So a number that fails in each small transaction is still noticed. */
+  /**
+   * The fewest rolled-back numbers that are settled as a block. Fewer are settled one by one, so that a number which
+   * fails in every small transaction is noticed.
+   */
   private static final int BLOCK_MIN = 10;
-  /** PostgreSQL's answer to each statement after one that has failed. */
+  /** The SQL state with which PostgreSQL refuses all statements of a transaction after one has failed. */
   private static final String FAILED_TRANSACTION = "25P02";
 
   private final Numbers numbers;
   private final NumberTable table;
   private final Settler settler;
   private final Connection connection;
-  /** The library has taken the connection from the pool. */
+  /** True if the library has taken the connection from the pool. */
   private final boolean isPooled;
   /** The locks inside which the transaction has begun. It does not commit if one of them is lost. */
   private final List<Lock> blocks = Enclosing.blocks();
-  /** The work may draw from other threads. A monitor would pin virtual ones. */
+  /** Serializes the draws, because the work may draw from several threads. A monitor would pin virtual threads. */
   private final ReentrantLock guard = new ReentrantLock();
-  /** All that must be settled, also those that were passed over. */
+  /** All numbers that must be settled, including those that a draw has skipped. */
   private final List<DrawnNumber> reserved = new ArrayList<>();
-  /** The id of the transaction at the first draw. */
+  /** The database's id of the transaction at the first draw, or null before it. */
   private String id;
   private boolean isOpen = true;
-  /** The last COMMIT or ROLLBACK went through. */
+  /** True once a COMMIT or ROLLBACK has succeeded. */
   private boolean hasEnded;
-  /** A COMMIT has failed. It may still take effect, also if the driver has connected again for the ROLLBACK. */
+  /** True if a COMMIT has failed. It may still take effect, even if the driver has reconnected for the ROLLBACK. */
   private boolean isUncertain;
   private boolean hasCommitted;
-  /** The transaction of a draw has ended behind our back, or its rollback was incomplete. */
+  /**
+   * The error to throw if the transaction of a draw has ended unexpectedly, or its rollback was incomplete. Otherwise
+   * null.
+   */
   private TrancaException lost;
-  /** Of a lost transaction: a document may have them without their rows. */
+  /** The numbers of a lost transaction. A document may have them although their rows are missing. */
   private final List<DrawnNumber> doubtful = new ArrayList<>();
-  /** Null: the numbers of a failed work are settled on its own connection. */
+  /**
+   * The pool that gives a new connection for settling the numbers of a failed work. Null to settle them on the work's
+   * connection.
+   */
   private DataSource reconnectTo;
 
   NumberTransaction(Numbers numbers, Connection connection, boolean isPooled) {
@@ -53,12 +62,18 @@ final class NumberTransaction implements Numbers.Draw {
     this.isPooled = isPooled;
   }
 
-  /** For a work without a {@link GuardedConnection}: its failure ends the connection, so no late statement commits. */
+  /**
+   * Makes a failure of the work destroy its connection, so that no late statement can commit. This is for a connection
+   * that has no {@link GuardedConnection} around it.
+   */
   void reconnectAfterFailure(DataSource source) {
     reconnectTo = source;
   }
 
-  /** Does everything that needs the connection. {@link #report} must follow. */
+  /**
+   * Runs the work in a transaction, and finds the outcomes of its numbers. The caller must call {@link #report}
+   * afterwards.
+   */
   <T, E extends Exception> T run(Numbers.Work<T, E> work) throws SQLException, E {
     boolean wasAutoCommit = connection.getAutoCommit();
     connection.setAutoCommit(false);
@@ -80,7 +95,8 @@ final class NumberTransaction implements Numbers.Draw {
       for (DrawnNumber number : reserved) {
         if (!mayBeStored(number)) number.reservation.noteNoCommit();
       }
-      // Turning autocommit on would commit a transaction that is still open.
+      // Restore autocommit only after the transaction has ended, because turning it on would commit an open
+      // transaction.
       if (hasEnded) finish(wasAutoCommit);
     }
   }
@@ -127,7 +143,7 @@ final class NumberTransaction implements Numbers.Draw {
     if (lost != null) throw lost;
   }
 
-  /** Waits for the cluster, so a connection of the pool is given back before. */
+  /** Reports the outcomes of the numbers to the cluster. It may wait, so return a pooled connection first. */
   void report() {
     List<BoundReservation> decided = new ArrayList<>();
     for (DrawnNumber number : reserved) {
@@ -145,13 +161,14 @@ final class NumberTransaction implements Numbers.Draw {
   }
 
   private void commit() throws SQLException {
-    // The proxy of a framework may have work of its own before the COMMIT.
+    // The combined check and COMMIT bypasses `Connection.commit`. So it is not used on a framework's proxy, which may
+    // have work to do before the COMMIT.
     boolean isOneTrip = reconnectTo != null && id != null && lost == null && reserved.stream().allMatch(number -> number.isOutermost);
     if (!isOneTrip) verify();
     Lock.mustAllowCommit(blocks);
     if (isOneTrip) verifyAndCommit();
     isUncertain = true;
-    // After the one trip, this only informs the pool.
+    // If `verifyAndCommit` has already committed, this call only tells the pool that the transaction has ended.
     connection.commit();
     isUncertain = false;
     hasCommitted = true;
@@ -163,7 +180,7 @@ final class NumberTransaction implements Numbers.Draw {
 
   private void verifyAndCommit() throws SQLException {
     for (DrawnNumber number : reserved) number.kept = NumberTable.Kept.YES;
-    // A connection that was closed before has sent no COMMIT.
+    // If the connection is already closed, no COMMIT can reach the server, so the outcome is certain.
     isUncertain = !connection.isClosed();
     try {
       if (table.commitOnly(connection, id)) return;
@@ -182,7 +199,7 @@ final class NumberTransaction implements Numbers.Draw {
     try {
       if (lost == null && id != null && !isSameTransaction(isOneStatement)) lost = DrawnNumber.transactionLost(null);
     } catch (SQLException error) {
-      // That is no mistake of the work, and programs reconnect after the driver's own error.
+      // A broken connection keeps the driver's own error, because programs recognize that one and reconnect.
       if (NumberTable.isBroken(connection)) throw error;
       throw DrawnNumber.transactionLost(error);
     }
@@ -192,7 +209,7 @@ final class NumberTransaction implements Numbers.Draw {
     }
   }
 
-  /** @param isOneStatement it also notes whether the only number is kept */
+  /** @param isOneStatement true to check in the same statement whether the only number still has its row */
   private boolean isSameTransaction(boolean isOneStatement) throws SQLException {
     if (!isOneStatement) return table.isSameTransaction(connection, id);
     DrawnNumber number = reserved.get(0);
@@ -201,7 +218,7 @@ final class NumberTransaction implements Numbers.Draw {
     return kept != null;
   }
 
-  /** After the end: whether a COMMIT that succeeded may have stored the number, or a document with it. */
+  /** Returns true if the ended transaction may have stored the number, or a document that has it. */
   private boolean mayBeStored(DrawnNumber number) {
     if (hasCommitted) return number.kept != NumberTable.Kept.NO;
     return lost != null && id.equals(number.transaction);
@@ -219,19 +236,25 @@ final class NumberTransaction implements Numbers.Draw {
     }
   }
 
-  /** In one call: some methods of PostgreSQL's driver send no BEGIN, so their late statement would commit without autocommit. */
+  /**
+   * Rolls back and begins a new transaction in one call. Some methods of PostgreSQL's driver send no BEGIN, so their
+   * late statement would otherwise commit although autocommit is off.
+   */
   private void rollbackAndBegin() throws SQLException {
     try (Statement statement = connection.createStatement()) {
       statement.execute("ROLLBACK; BEGIN");
     }
   }
 
-  /** The work has got a number, and has failed. */
+  /** Returns true if the work has failed after a draw, so that its connection must be destroyed. */
   private boolean mustReconnect() {
     return reconnectTo != null && id != null && !hasCommitted;
   }
 
-  /** The server then ends the transaction. `close` would give it to the pool's next user, and some drivers commit there. */
+  /**
+   * Aborts the connection, which makes the server roll back. A `close` would pass the open transaction to the pool's
+   * next user, and some drivers would commit it.
+   */
   private void abort(Throwable cause) {
     try {
       connection.abort(Runnable::run);
@@ -240,7 +263,10 @@ final class NumberTransaction implements Numbers.Draw {
     }
   }
 
-  /** The result of the transaction stands, whatever fails here: the settler does the rest. */
+  /**
+   * Restores the connection, and finds the outcomes that are still unknown. Errors are only logged, because the
+   * transaction has ended and the settler finishes the work.
+   */
   private void finish(boolean wasAutoCommit) {
     try {
       if (mustReconnect()) {
@@ -259,7 +285,7 @@ final class NumberTransaction implements Numbers.Draw {
     }
   }
 
-  /** Makes blocks of the single numbers whose rows the table lacks. */
+  /** Joins the rolled-back numbers of each counter into blocks, so that they need fewer statements and requests. */
   private void gatherAborted(Connection connection) throws SQLException {
     Map<Object, List<DrawnNumber>> singles = new HashMap<>();
     for (DrawnNumber number : reserved) {
@@ -282,7 +308,10 @@ final class NumberTransaction implements Numbers.Draw {
     }
   }
 
-  /** For the numbers that no COMMIT of ours has stored. One that needs a check of the table is left to the settler. */
+  /**
+   * Finds the outcomes of the numbers that are not known to be committed. A number that needs a check of the table is
+   * left to the settler.
+   */
   private void decide(Connection connection) throws SQLException {
     if (reserved.size() >= BLOCK_MIN) gatherAborted(connection);
     List<BoundReservation> missing = new ArrayList<>();
@@ -297,7 +326,7 @@ final class NumberTransaction implements Numbers.Draw {
       for (BoundReservation number : missing) {
         number.outcome = table.decide(sql, number.row, true);
         if (number.outcome == NumberTable.Outcome.ABORTED) number.cause.find(sql, settler::log);
-        // We are the holder, so no late row can come, and the tombstone is not needed.
+        // This process drew the number and will never write its row, so the tombstone can be deleted.
         if (number.outcome != NumberTable.Outcome.USED && !table.dialect.isFile()) sql.execute("deleteRow", number.row);
       }
       return null;

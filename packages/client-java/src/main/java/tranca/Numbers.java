@@ -24,14 +24,20 @@ import javax.sql.DataSource;
  * }</pre>
  */
 public final class Numbers implements AutoCloseable {
-  /** After this time any client may settle a number. A longer transaction is safe: the database makes the others wait. */
+  /**
+   * The time to live of a reservation. After it, any client may settle the number. A longer transaction is still safe,
+   * because the database makes that client wait.
+   */
   private static final long TTL_MS = 10_000;
-  /** Each further number of one call adds this, for the time that its document takes. */
+  /** The time to live that each further number of one draw adds, to allow for writing its document. */
   private static final long TTL_EACH_MS = 10;
   private static final int COUNT_MAX = 10_000;
-  /** How many numbers that are on documents already one draw passes over. */
+  /** The most numbers that one draw skips because documents already have them. */
   private static final int SKIPS_MAX = 10_000;
-  /** The connections that are inside {@link #transaction}, and each thread that is, with its pool. */
+  /**
+   * The connections that are inside {@link #transaction}, and the pairs of thread and pool that are. It detects nested
+   * transactions.
+   */
   private static final Set<Object> ENTERED = ConcurrentHashMap.newKeySet();
   /**
    * The owner that the cluster records for a document number if the application draws it without naming an owner. This object
@@ -72,29 +78,29 @@ public final class Numbers implements AutoCloseable {
     DrawnNumbers many(Owner owner, Sequence sequence, int count) throws SQLException;
   }
 
-  /** The statements of one transaction. It neither commits nor rolls back, except to a savepoint. */
+  /** The work of one transaction. It must neither commit nor roll back, except to a savepoint. */
   @FunctionalInterface
   public interface Work<T, E extends Exception> {
     T run(Draw draw) throws SQLException, E;
   }
 
-  /** The statements of one transaction, on the connection that it is given. It does not close that connection. */
+  /** The work of one transaction on a pooled connection. It must not close that connection. */
   @FunctionalInterface
   public interface ConnectionWork<T, E extends Exception> {
     T run(Connection connection, Draw draw) throws SQLException, E;
   }
 
-  /** Who has taken the connection of a draw, and who has begun its transaction. */
+  /** The division of work between the library and the application, for the connection and the transaction of a draw. */
   enum Form {
-    /** The library has done both. */
+    /** The library has taken the connection from the pool, and has begun the transaction. */
     POOLED,
     /** The library has begun the transaction on a connection of the application. */
     BORROWED,
-    /** The application has done both. */
+    /** The application has taken the connection, and has begun the transaction. */
     OWN
   }
 
-  /** Null until the database has been reached, like {@link #settler}. */
+  /** The table `tranca_numbers`. It and {@link #settler} are null until the database has been reached. */
   volatile NumberTable table;
   volatile Settler settler;
   private final NumbersOpening opening;
@@ -113,28 +119,30 @@ public final class Numbers implements AutoCloseable {
     opening.begin();
   }
 
-  /** The id of the database, as the cluster's list of numbers in doubt shows it. */
+  /** Returns the id of the database, as the cluster's list of numbers in doubt shows it. */
   long database() {
     return table.id;
   }
 
   /**
-   * Takes a connection from the pool, runs `work` and commits, or rolls back if it throws. Then it settles the numbers that were
-   * drawn. If the COMMIT throws, {@link DrawnNumber#settle()} says whether it took effect. A busy client leaves their
-   * confirmations to its next draw.
+   * Takes a connection from the pool, runs `work` and commits, or rolls back if it throws. Then it settles the numbers
+   * that were drawn. If the COMMIT throws, {@link DrawnNumber#settle()} says whether it took effect. In a busy client,
+   * or inside `withLock`, the confirmations leave with the next request, at most 100 ms later.
    *
-   * @throws TrancaException `transactionLost` if the work went on after its transaction had ended or failed; `nestedTransaction`
-   *     if this thread is in a transaction already; `notHolder` if the lock of an enclosing `withLock` is lost
+   * @throws TrancaException `transactionLost` if the work went on after its transaction had ended or failed;
+   *     `nestedTransaction` if this thread is in a transaction already; `notHolder` if the lock of an enclosing
+   *     `withLock` is lost
    */
   public <T, E extends Exception> T transaction(ConnectionWork<T, E> work) throws SQLException, E {
     if (ENTERED.contains(thisThread()) || Spring.holdsConnection(pool) || Spring.holdsConnection(tracked)) throw nested();
     opening.open();
     NumberTransaction transaction = null;
     try (Connection connection = pool.getConnection()) {
-      // Either the pool is set up that way, or the connection belongs to a transaction of a framework.
+      // Autocommit is off either because the pool is set up that way, or because a framework's transaction has the
+      // connection.
       if (!connection.getAutoCommit()) NumberTable.mustBeOutside(table.on(connection));
       transaction = new NumberTransaction(this, connection, true);
-      // A program may cast the connection to its class, unless that is a proxy.
+      // A program may cast the connection to its class, so only a connection that already is a proxy can be wrapped.
       if (!Proxy.isProxyClass(connection.getClass())) {
         transaction.reconnectAfterFailure(pool);
         return enter(transaction, connection, draw -> work.run(connection, draw));
@@ -154,7 +162,10 @@ public final class Numbers implements AutoCloseable {
     }
   }
 
-  /** The same on a connection that the application has taken. Autocommit is off meanwhile. */
+  /**
+   * Runs `work` as {@link #transaction(ConnectionWork)} does, on a connection of the application. Autocommit is off
+   * meanwhile.
+   */
   public <T, E extends Exception> T transaction(Connection connection, Work<T, E> work) throws SQLException, E {
     opening.open();
     NumberTransaction transaction = new NumberTransaction(this, connection, false);
@@ -186,8 +197,8 @@ public final class Numbers implements AutoCloseable {
   }
 
   /**
-   * The pool for a framework that begins and ends transactions itself, such as Spring. Its connections verify the numbers of
-   * {@link #draw} before each COMMIT, follow savepoints, and have the numbers settled afterwards.
+   * Returns the data source for a framework that begins and ends transactions itself, such as Spring. Its connections
+   * verify the numbers of {@link #draw} before each COMMIT, follow savepoints, and settle the numbers afterwards.
    */
   public DataSource dataSource() {
     return tracked;
@@ -256,7 +267,10 @@ public final class Numbers implements AutoCloseable {
     for (DrawnNumber number : drawn) number.held = held;
   }
 
-  /** Settles the numbers of lost holders now, as a thread does every two seconds. Returns how many stay in doubt. */
+  /**
+   * Settles the numbers of crashed or lost clients now, as a background thread does every two seconds. Returns how many
+   * stay in doubt.
+   */
   public int settleDoubts() {
     try {
       opening.open();
@@ -273,7 +287,10 @@ public final class Numbers implements AutoCloseable {
     opening.stop();
   }
 
-  /** `reserved` gets each number that somebody must settle, also if its row was not written. */
+  /**
+   * Reserves a number and writes its row. Adds each reserved number to `reserved`, even a skipped one, and the caller
+   * must settle them all.
+   */
   DrawnNumber draw(Connection connection, Owner owner, Sequence sequence, List<DrawnNumber> reserved, Form form)
       throws SQLException {
     if (connection.getAutoCommit()) throw new NotInTransactionException();
@@ -292,15 +309,17 @@ public final class Numbers implements AutoCloseable {
         giveBackRefused(error, List.of(number), reserved);
         throw error;
       }
-      // Without a row: emergency mode, or a cluster before its restore, has used it; or this process slept and was shut out.
+      // If no row was written, skip the number. Either it was used in emergency mode or before a restore of the
+      // cluster, or this process paused and its reservation got a tombstone.
       if (number.transaction != null) return number;
     }
     throw Mistake.of("counterBehind", sequence.fields.get("name"));
   }
 
   /**
-   * No savepoint and no failover parts the rows of one statement. So `reserved` gets only the last number of each, with the others
-   * as its companions, and the numbers whose rows were not written.
+   * Reserves numbers and writes their rows in blocks. The rows of one statement always share their outcome. So
+   * `reserved` gets only the last number of each block, with the others as its companions, and the numbers whose rows
+   * were not written.
    */
   DrawnNumbers drawMany(Connection connection, Owner owner, Sequence sequence, int count, List<DrawnNumber> reserved, Form form)
       throws SQLException {
@@ -328,7 +347,7 @@ public final class Numbers implements AutoCloseable {
         skips = transaction == null ? skips + asked : 0;
         if (transaction == null) continue;
         numbers.addAll(group);
-        // Midnight does not divide the numbers of one call.
+        // Fix the period after the first block, so that all numbers of the call share it even if midnight passes.
         if (!group.get(0).period().isEmpty()) sequence = sequence.period(group.get(0).period());
         blocks.put(DrawnNumber.blockOf(group, reserved), transaction);
       }
@@ -341,7 +360,10 @@ public final class Numbers implements AutoCloseable {
     return new DrawnNumbers(numbers, List.copyOf(blocks.keySet()));
   }
 
-  /** Writes the rows with one statement, and removes from the list the numbers that got none. Gives the id of the transaction, or null. */
+  /**
+   * Writes the rows with one statement, and removes the numbers that got no row from the list. Returns the id of the
+   * transaction, or null if no row was written.
+   */
   private String use(Connection connection, List<DrawnNumber> group, Form form) throws SQLException {
     List<Map<String, Object>> rows = new ArrayList<>();
     for (DrawnNumber number : group) rows.add(number.reservation.row);
@@ -353,7 +375,10 @@ public final class Numbers implements AutoCloseable {
     return transaction;
   }
 
-  /** No table can decide about these numbers, and none has to: they have no rows, and the application never got them. */
+  /**
+   * Returns numbers to their sequence at once if the database has refused to write their rows. That needs no tombstone,
+   * because the application never got them.
+   */
   private void giveBackRefused(SQLException error, List<DrawnNumber> group, List<DrawnNumber> reserved) {
     if (!DriverErrors.isWriteRefused(error, table.dialect)) return;
     DrawnNumber block = DrawnNumber.blockOf(group, reserved);
@@ -363,7 +388,10 @@ public final class Numbers implements AutoCloseable {
     settler.report(List.of(block.reservation));
   }
 
-  /** The application may swallow the error and commit. A transaction that takes no DELETE takes no COMMIT either. */
+  /**
+   * Deletes the rows of a block after a failed draw, because the application may catch the error and commit. If the
+   * DELETE fails, the transaction cannot commit either.
+   */
   private void takeBack(Connection connection, BoundReservation block, Exception cause) {
     List<Map<String, Object>> rows = new ArrayList<>(List.of(block.row));
     for (BoundReservation companion : block.companions) rows.add(companion.row);
@@ -374,7 +402,7 @@ public final class Numbers implements AutoCloseable {
     }
   }
 
-  /** From one to `count` numbers. */
+  /** Reserves at least one number, and at most `count`, at the cluster. */
   private List<DrawnNumber> reserve(Connection connection, Owner owner, Sequence sequence, int count, long ttlMs) {
     Lock.mustAllowCommit(Enclosing.blocks());
     Map<String, Object> asked = owner.fields(sequence);

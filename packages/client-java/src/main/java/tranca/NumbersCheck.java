@@ -29,7 +29,9 @@ public final class NumbersCheck {
   }
 
   private interface Case {
-    /** Null: it holds. A text: why the engine cannot tell. An exception: it fails. */
+    /**
+     * Returns null if the case passes, or a text that says why this engine cannot be tested. Throws if the case fails.
+     */
     String run() throws SQLException;
   }
 
@@ -55,7 +57,10 @@ public final class NumbersCheck {
     System.exit(run(connector, System.out) ? 0 : 1);
   }
 
-  /** Gives whether no case has failed. Pass the application's own pool: its settings are part of what is checked. */
+  /**
+   * Runs all cases, and returns true if none has failed. Pass the application's own pool, because its settings are
+   * checked too.
+   */
   public static boolean run(DataSource source, PrintStream out) {
     return run(Spring.poolOf(source)::getConnection, out);
   }
@@ -64,7 +69,7 @@ public final class NumbersCheck {
     try (Connection holder = connector.connect(); Connection settler = connector.connect()) {
       return new NumbersCheck(holder, settler).runAll(out);
     } catch (SQLException | TrancaException error) {
-      // DriverManager names the whole URL, which may have a password.
+      // Hide the URL in DriverManager's message, because it may contain a password.
       out.println("FAILED   database: " + describe(error).replaceAll("(jdbc:\\w+:)\\S+", "$1..."));
       return false;
     }

@@ -29,7 +29,10 @@ final class NumbersOpening {
     this.onOpen = onOpen;
   }
 
-  /** Makes the first attempt. It throws only errors that waiting does not cure, such as a wrong password. */
+  /**
+   * Makes the first attempt to open the table. It throws only errors that waiting cannot cure, such as a wrong
+   * password.
+   */
   void begin() throws SQLException {
     try {
       open();
@@ -40,7 +43,10 @@ final class NumbersOpening {
     }
   }
 
-  /** Returns when the table is open. Threads try side by side, so that none waits for the time-outs of the others. */
+  /**
+   * Opens the table unless it is open. Several threads may try at once, so that none waits for the timeouts of the
+   * others.
+   */
   void open() throws SQLException {
     if (settler != null) return;
     TableCheck check = new TableCheck(session);
@@ -87,7 +93,7 @@ final class NumbersOpening {
     try {
       onError.accept(error);
     } catch (RuntimeException ignored) {
-      // A broken log must not end the attempts.
+      // A failing error listener must not stop the attempts to open the table.
     }
   }
 }

@@ -10,11 +10,11 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
-/** Everything that one user or thread holds. Closing it gives all of it back in one step. */
+/** A user or thread that holds locks, licenses and numbers. Closing it gives all of them back in one step. */
 public final class Owner implements AutoCloseable {
   /**
-   * For a wait that ends only with the grant, or with the session. Only this object means that: any other negative duration comes
-   * from a deadline that has passed, and is no wait.
+   * The duration for a wait without a time limit. Only this very object has that meaning. Any other negative duration
+   * counts as zero, because it usually comes from a deadline that has passed.
    */
   public static final Duration FOREVER = Duration.ofMillis(-1);
 
@@ -23,11 +23,11 @@ public final class Owner implements AutoCloseable {
   private static final String HOLDER_LOST = "holderLost";
 
   final Caller session;
-  /** Null: there is none. */
+  /** The emergency gateway, or null if the client has none. */
   private final EmergencyGateway gateway;
   private final String name;
   private final boolean isReentrant;
-  /** A request without names, which has the `within` of this object's lock calls. */
+  /** A request without names. It only carries the setting `within` or `withinNothing` for this object's lock calls. */
   private final LockRequest nesting;
 
   Owner(Caller session, EmergencyGateway gateway, String name) {
@@ -54,25 +54,35 @@ public final class Owner implements AutoCloseable {
     return new Owner(session, gateway, name, isReentrant, nesting);
   }
 
-  /** Returns the same owner, whose lock calls and chains have {@link LockRequest#within(LockView)}. */
+  /**
+   * Returns the same owner, whose lock calls and chains are part of this lock's work: see
+   * {@link LockRequest#within(LockView)}.
+   */
   public Owner within(LockView lock) {
     return new Owner(session, gateway, name, isReentrant, nesting.within(lock));
   }
 
-  /** Returns the same owner, whose lock calls and chains have {@link LockRequest#within(Lock)}. */
+  /**
+   * Returns the same owner, whose lock calls and chains are part of this lock's work: see
+   * {@link LockRequest#within(Lock)}.
+   */
   public Owner within(Lock lock) {
     return new Owner(session, gateway, name, isReentrant, nesting.within(lock));
   }
 
-  /** Returns the same owner, whose lock calls and chains have {@link LockRequest#withinNothing}. */
+  /**
+   * Returns the same owner, whose lock calls and chains are part of no other lock: see
+   * {@link LockRequest#withinNothing}.
+   */
   public Owner withinNothing() {
     return new Owner(session, gateway, name, isReentrant, nesting.withinNothing());
   }
 
-  /** Gives back everything that the owner holds, and ends what it waits for. */
+  /** Gives back everything that the owner holds, and cancels its waiting requests. */
   @Override
   public void close() {
-    // Without a session an owner holds nothing there, so a user can sign out during an outage.
+    // Without an open session the owner holds nothing in the cluster. So skip the request, and a user can sign out
+    // during an outage.
     if (session.isOpen()) {
       Session live = session.live(Wait.UNINTERRUPTIBLE);
       live.giveBack(live.pendingOf("owner.release", Map.of("owner", name)));
@@ -90,30 +100,37 @@ public final class Owner implements AutoCloseable {
     return lock(FOREVER, names);
   }
 
-  /** Refused `timeout` when the wait is over, and `held` with the holders if it is zero. */
+  /**
+   * Takes the locks as {@link #lock(String...)} does, with a limit on the wait.
+   *
+   * @throws RefusedException `timeout` when the wait is over, or `held` if the wait is zero
+   */
   public Lock lock(Duration wait, String... names) {
     return lock(LockRequest.of(names).waitAtMost(wait));
   }
 
-  /** Others may share it at the same time; nobody has it exclusively. */
+  /** Takes shared locks. Others may share the names at the same time, but nobody holds them exclusively. */
   public Lock lockShared(Duration wait, String... names) {
     return lock(LockRequest.of(names).waitAtMost(wait).shared());
   }
 
-  /** As {@link Connector#withLock(LockRequest, Connector.LockedWork)}, in the name of this owner. The `user` of the request is ignored. */
+  /**
+   * Runs `work` as {@link Connector#withLock(LockRequest, Connector.LockedWork)} does, in the name of this owner. The
+   * `user` of the request is ignored.
+   */
   public <T, E extends Exception> T withLock(LockRequest request, Connector.LockedWork<T, E> work) throws E {
     return locker().runBlock(request.orNestedAs(nesting), work);
   }
 
   /**
-   * The name of a lock of one company and branch, as LockByName makes it: `lock(Owner.scoped("SA1", "01", "0101"))`. An empty
-   * branch: a lock of the whole company.
+   * Returns the name of a lock for one company and branch, as AdvPL's LockByName builds it. Use it as in
+   * `lock(Owner.scoped("SA1", "01", "0101"))`. With an empty branch, it names the company's lock.
    */
   public static String scoped(String name, String company, String branch) {
     return name + "@" + withoutBlankEnds(company) + "/" + withoutBlankEnds(branch);
   }
 
-  /** ERPs fill their fields up with blanks. */
+  /** Removes the spaces with which ERPs pad their fields. */
   private static String withoutBlankEnds(String part) {
     return part.replaceAll("\\A +| +\\z", "");
   }
@@ -139,34 +156,37 @@ public final class Owner implements AutoCloseable {
     return Math.max(1, waitMs - TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startedNs));
   }
 
-  /** A request whose grant is followed until it is given back or lost. */
+  /** Returns a request whose grant the session tracks until it is given back or lost. */
   private Pending granting(Session live, String operation, Map<String, ?> fields, String kind, String... names) {
     return live.pendingOf(operation, fields).granting(new Holding(live, kind, name, Arrays.asList(names)));
   }
 
-  /** A code as an object that knows whether it is still held. Refused `codeHeld` if another owner has it. */
+  /**
+   * Reserves a record code, and returns an object that reports its loss. The refusal is `codeHeld` if another owner has
+   * it.
+   */
   public Code holdCode(String code) {
     Session live = session.live(Wait.INTERRUPTIBLE);
     Pending request = granting(live, "code.reserve", fields("code", code), "code", code);
     return new Code(live, request.grants, fields("code", code), live.request(request));
   }
 
-  /** MayIUseCode. Refused `codeHeld` if another owner has it. */
+  /** Reserves a record code, like AdvPL's MayIUseCode. The refusal is `codeHeld` if another owner has it. */
   public void reserveCode(String code) {
     session.request("code.reserve", fields("code", code));
   }
 
-  /** Leave1Code. False if it was not reserved: never an error. */
+  /** Releases a record code, like AdvPL's Leave1Code. Returns false if the owner had not reserved it. */
   public boolean releaseCode(String code) {
     return (Boolean) session.request("code.release", fields("code", code)).get("released");
   }
 
-  /** FreeUsedCode. Gives how many there were. */
+  /** Releases all record codes of the owner, like AdvPL's FreeUsedCode. Returns how many there were. */
   public long releaseCodes() {
     return (Long) session.request("code.releaseAll", Map.of("owner", name)).get("released");
   }
 
-  /** Permits of a semaphore, all or none. `total` makes the semaphore if there is none. */
+  /** Takes permits of a semaphore, all or none. If the semaphore does not exist, it is created with `total` permits. */
   public Permits permits(String semaphore, int permits, int total, Duration wait) {
     Map<String, Object> held = fields("name", semaphore);
     held.put("permits", permits);
@@ -181,15 +201,15 @@ public final class Owner implements AutoCloseable {
   // -- licenses ------------------------------------------------------------------------------------------------
 
   /**
-   * A unit for a feature. A refusal says why, and who has the units.
+   * Checks out a license for a feature. A refusal names its cause, and the holders of the units.
    *
-   * @param fields others of license.checkout, such as `user`, `group`, `company`, `units`, `waitMs`
+   * @param fields further fields of `license.checkout`, such as `user`, `group`, `company`, `units` and `waitMs`
    */
   public License license(String feature, Map<String, ?> fields) {
     return license("feature", feature, fields);
   }
 
-  /** A unit of a product. */
+  /** Checks out a license for a product, with the fields of {@link #license(String, Map)}. */
   public License license(long product, Map<String, ?> fields) {
     return license("product", product, fields);
   }
@@ -202,7 +222,7 @@ public final class Owner implements AutoCloseable {
   }
 
   private License checkOut(Session live, Map<String, Object> asked) {
-    // The fields may name another owner.
+    // Take the owner from the request, because the program's fields may name another owner than this one.
     Holding holding = new Holding(live, "license", (String) asked.get("owner"), List.of(""));
     Map<String, Object> result = live.request(live.pendingOf("license.checkout", asked).granting(holding));
     return new License(live, holding, fields("grant", result.get("grant")), result);
@@ -211,14 +231,15 @@ public final class Owner implements AutoCloseable {
   // -- numbers -------------------------------------------------------------------------------------------------
 
   /**
-   * A number of a gapless sequence, without a database. After a crash or a time limit it is {@link #inDoubt in doubt}. For a
-   * number in a table, {@link Numbers} finds out by itself whether the number was used.
+   * Reserves a number of a gapless sequence, without a database. After a crash or an expiry, the number is
+   * {@link #inDoubt in doubt}. For a document in a database, use {@link Numbers}, which finds out by itself whether the
+   * number was used.
    */
   public ReservedNumber reserve(Sequence sequence) {
     return reserve(sequence, fields(sequence));
   }
 
-  /** @param ttl after this time the reservation ends, whatever the definition of the sequence says */
+  /** Reserves a number that expires after `ttl`, regardless of the time in the sequence's definition. */
   public ReservedNumber reserve(Sequence sequence, Duration ttl) {
     Map<String, Object> asked = fields(sequence);
     asked.put("ttlMs", ttl.toMillis());
@@ -234,31 +255,37 @@ public final class Owner implements AutoCloseable {
     return new ReservedNumber(live, request.grants, (String) sequence.fields.get("name"), scope, result);
   }
 
-  /** Makes the document of a chained sequence, with {@link ReservedNumber#previous}, and gives its hash. */
+  /**
+   * The work that makes a document of a chained sequence from {@link ReservedNumber#previous}, and returns its hash.
+   */
   @FunctionalInterface
   public interface Document<E extends Exception> {
     String make(ReservedNumber number) throws E;
   }
 
-  /** Gives the hash of the stored document that has a number, or `Optional.empty()` if no document has it. */
+  /** A function that returns the hash of the stored document with a number, or `Optional.empty()` if there is none. */
   @FunctionalInterface
   public interface StoredHash<E extends Exception> {
     Optional<String> hashOf(ReservedNumber number) throws E;
   }
 
   /**
-   * The next number of a chained sequence, where each document has the hash of the one before. Others wait in a queue, also
-   * threads of this owner and programs in other languages, until `document` is made. After an error the number goes to the next one, unless the
-   * document was sent (`depart`): then somebody has to settle it first, and the next ones are refused
-   * `chainOpen`. The same holds after a crash.
+   * Makes the next document of a chained sequence, in which each document contains the hash of the one before. All
+   * other calls wait in a queue until `document` has returned, even those of this owner.
    *
-   * @param wait refused `timeout` when it is over
+   * <p>After an error, the next call gets the same number. But after a crash, or if the document was sent (`depart`),
+   * somebody must settle the number first. Until then, calls are refused with `chainOpen`.
+   *
+   * @param wait the time limit for the queue, after which the call is refused with `timeout`
    */
   public <E extends Exception> ReservedNumber chain(Sequence sequence, Duration wait, Document<E> document) throws E {
     return chain(sequence, wait, document, null);
   }
 
-  /** The same, and the chain goes on after a crash. After a crash or an error, `hashOf` says whether the document was stored. */
+  /**
+   * Makes the next document as {@link #chain(Sequence, Duration, Document)} does, and also recovers the chain. After a
+   * crash or an error, the next call asks `hashOf` whether the document was stored.
+   */
   public <E extends Exception> ReservedNumber chain(Sequence sequence, Duration wait, Document<E> document, StoredHash<E> hashOf)
       throws E {
     Map<String, Object> scope = Fields.of(sequence.fields.get("scope"));
@@ -273,7 +300,8 @@ public final class Owner implements AutoCloseable {
           isMade = true;
           number.link(hash);
         } catch (Throwable error) {
-          // A document that has failed may be stored, so the next call asks `hashOf` if there is one.
+          // The document may be stored despite the error. Leave its number in doubt, so that the next call asks
+          // `hashOf`.
           if (isMade || hashOf != null) number.keepInDoubt(HOLDER_LOST, error);
           throw error;
         }
@@ -297,8 +325,9 @@ public final class Owner implements AutoCloseable {
   }
 
   /**
-   * Numbers whose documents were sent, or whose holders were lost (their `document()` is "holderLost"). Find out what became of
-   * each document, then confirm the number, or roll it back with evidence. Without a period, it finds those of all periods.
+   * Returns the numbers in doubt: their documents were sent, or their holders were lost (`document()` is then
+   * "holderLost"). Find out what became of each document, and then confirm its number or roll it back with evidence. If
+   * the sequence has no period, the list covers all periods.
    */
   public List<ReservedNumber> inDoubt(Sequence sequence) {
     Map<String, Object> wanted = Fields.of(sequence.fields.get("scope"));
@@ -317,7 +346,7 @@ public final class Owner implements AutoCloseable {
             && isSame(scope.get("branch"), wanted.get("branch"))
             && (period == null || period.equals("") || period.equals(scope.get("period")));
         if (!isOfSequence) continue;
-        // A number in doubt belongs to nobody.
+        // A number in doubt has no holder, so it gets a holding that is already given back.
         Holding none = new Holding(live, "reservation", name, List.of());
         none.giveBack();
         found.add(new ReservedNumber(live, none, sequenceName, scope, number));
@@ -327,13 +356,16 @@ public final class Owner implements AutoCloseable {
     return found;
   }
 
-  /** The next number of a fast sequence, with its prefix, for good. */
+  /** Returns the next number of a fast sequence, with its prefix. The number cannot be given back. */
   public String next(Sequence sequence) {
     Map<String, Object> number = block(sequence, 1);
     return (String) number.getOrDefault("prefix", "") + number.get("first");
   }
 
-  /** Several numbers in one step: `first`, `last`, `count`, `prefix`, `period`. */
+  /**
+   * Takes several numbers of a fast sequence. The result has the fields `first`, `last`, `count`, `prefix` and
+   * `period`.
+   */
   public Map<String, Object> block(Sequence sequence, int count) {
     Map<String, Object> asked = fields(sequence);
     asked.put("count", count);

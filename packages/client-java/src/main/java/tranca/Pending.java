@@ -8,27 +8,30 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
-/** One request from its call to its answer. */
+/** One request, from the call that makes it until its answer. */
 final class Pending {
-  /** Room for the operation, the id and the acks. */
+  /** The bytes of a frame that are kept free for the operation code, the request id and the acknowledgments. */
   private static final int HEAD_SIZE_MAX = 262_144;
 
   final Contract.Operation operation;
-  /** The answer to session.call is that of the command in it. */
+  /** The operation whose result the answer has. For `session.call`, that is the command which it carries. */
   Contract.Operation answeredAs;
-  /** It is for a session without a connection. Its own key makes it happen once, so it has no part in acknowledgments. */
+  /**
+   * True for a request about a session that has no connection, such as a lease's. It has its own key against repeats,
+   * so it takes no part in acknowledgments.
+   */
   final boolean isDetached;
   final Map<String, Object> fields;
   final CompletableFuture<Map<String, Object>> answer = new CompletableFuture<>();
-  /** When it was sent last, by System.nanoTime; null: not yet. */
+  /** The time of the last sending, by System.nanoTime. Null if the request was never sent. */
   Long sentNs;
-  /** By {@link Guarantee#elapsedNs}. */
+  /** The time of the first sending, by {@link Guarantee#elapsedNs}. */
   long firstSentNs;
-  /** What its answer grants, what it needs, and what it gives back; each may be null. */
+  /** The grants that this request creates, needs and releases. Each may be null. */
   Holding grants;
   Holding uses;
   Holding returns;
-  /** See {@link Holdings}. */
+  /** The count of loss events in {@link Holdings} at the time when this request was queued. */
   long alarms;
   int reissues;
   boolean isAbandoned;
@@ -37,7 +40,7 @@ final class Pending {
    * which frees everything that the request's owner holds.
    */
   boolean isOwnerReleased;
-  /** What stands behind the head. Packed before the first sending, so that a request that is sent again has the same bytes. */
+  /** The encoded fields. They are encoded before the first sending, so that a repeated request has the same bytes. */
   private byte[] body;
   private int fieldCount;
 
@@ -49,7 +52,7 @@ final class Pending {
     write(fields);
   }
 
-  /** @param sent its fields, and those that the session adds */
+  /** Encodes the request's body. `sent` has the caller's fields, and any that the session adds. */
   void write(Map<String, Object> sent) {
     List<Object> row = operation.request.write(sent);
     byte[] packed = MessagePack.pack(row);
@@ -62,7 +65,10 @@ final class Pending {
     }
   }
 
-  /** The session.call that carries this command. `to` has its fields `session`, `key` and `request`. */
+  /**
+   * Returns a `session.call` that carries this command to another session. `to` has the fields `session`, `key` and
+   * `request`.
+   */
   Pending carriedTo(Map<String, Object> to) {
     byte[] frame = frame(0, List.of());
     Map<String, Object> whole = new HashMap<>(to);
@@ -72,12 +78,15 @@ final class Pending {
     return call;
   }
 
-  /** The cluster keeps its answer until this session acknowledges it. */
+  /** Returns true if the cluster keeps this request's answer until the session acknowledges it. */
   boolean needsAck() {
     return operation.isCommand && !isDetached;
   }
 
-  /** Returns true if it asks for a lock that is a holder of its own, or that names enclosing locks. */
+  /**
+   * Returns true if the request needs the member's feature `calls`: it asks for a lock that one call holds, names
+   * enclosing locks, or concerns a user's lease.
+   */
   boolean isLockCall() {
     // A member without the feature `calls` does not know the leases of users either.
     if (fields.containsKey("application")) return true;
@@ -110,7 +119,7 @@ final class Pending {
     ByteBuffer frame = ByteBuffer.allocate(4 + size).putInt(size);
     if (start == 1) frame.put((byte) (0x90 | count));
     else frame.put((byte) 0xdc).putShort((short) count);
-    // The head is an array of three; of as many fields more it is the whole request.
+    // Skip the head's own array marker, because its three items and the body's fields form one array.
     return frame.put(head, 1, head.length - 1).put(body).array();
   }
 

@@ -3,18 +3,21 @@ package tranca;
 import java.sql.Connection;
 import java.sql.SQLException;
 
-/** What PostgreSQL's driver knows without a statement. The driver is no dependency, so it is asked by reflection. */
+/**
+ * Reads the transaction state that PostgreSQL's driver keeps, which needs no statement. It uses reflection, because the
+ * driver is not a dependency.
+ */
 final class PgJdbc {
   private static final Class<?> CONNECTION = find("org.postgresql.core.BaseConnection");
 
   private PgJdbc() {}
 
-  /** Whether the server has reported an open transaction. False for any other driver. */
+  /** Returns true if the server has reported an open transaction. Returns false for any other driver. */
   static boolean isInside(Connection connection) {
     return stateOf(connection).equals("OPEN");
   }
 
-  /** Whether the server has reported that no transaction is open. False for any other driver. */
+  /** Returns true if the server has reported that no transaction is open. Returns false for any other driver. */
   static boolean isIdle(Connection connection) {
     return stateOf(connection).equals("IDLE");
   }

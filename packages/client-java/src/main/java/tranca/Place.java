@@ -4,13 +4,13 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
 
-/** Where a connection is, and in which transaction. */
+/** The server, catalog and schema that a database connection leads to, and its current transaction. */
 final class Place {
   static final List<String> PARTS = List.of("server", "catalog", "schema");
 
   /** The values of {@link #PARTS}, each `-` if the engine has none. */
   final List<String> parts;
-  /** An id, `none` or `unknown`. A transaction that has written nothing may count as `none`. */
+  /** The id of the transaction, or `none` or `unknown`. A transaction that has written nothing may show as `none`. */
   final String transaction;
 
   Place(List<String> row) {
@@ -32,7 +32,7 @@ final class Place {
     return transaction.equals("unknown");
   }
 
-  /** False also if the engine cannot tell. */
+  /** Returns true if the connection is in a transaction. Returns false if it is not, or if the engine cannot tell. */
   boolean isInside(Statements sql) throws SQLException {
     if (!isUnknown()) return !isOutside();
     // Without autocommit, the driver of SQLite always keeps a transaction open.

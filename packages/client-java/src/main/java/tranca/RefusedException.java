@@ -5,7 +5,7 @@ import java.util.Map;
 /** An expected refusal of the cluster, such as `held` or `exhausted`. Nothing was changed. */
 public final class RefusedException extends TrancaException {
   private static final long serialVersionUID = 1;
-  /** Its maps and lists are those of java.util, which are serializable. */
+  /** The detail of the refusal. It is serializable, because it has only maps and lists of java.util. */
   @SuppressWarnings("serial")
   private final Map<String, Object> detail;
 
@@ -42,7 +42,10 @@ public final class RefusedException extends TrancaException {
     return takesSpec && "unknownSequence".equals(cause) ? ": check the name, or define the sequence in this call, as with gapless(width)" : "";
   }
 
-  /** More about the cause, with the fields of docs/protocol.md: the holders, the rule, the field that is wrong. */
+  /**
+   * Returns more about the cause, such as the holders, the rule or the wrong field. The keys are those of
+   * docs/protocol.md.
+   */
   public Map<String, Object> detail() {
     return detail;
   }

@@ -20,7 +20,7 @@ import javax.net.ssl.TrustManager;
 
 /** An SSLContext that reads its files for each connection, so that a new certificate needs no restart. */
 final class ReloadingContext extends SSLContext {
-  /** Makes a context of the contents of the files, in their order. */
+  /** Builds an SSLContext from the contents of the files, which it gets in the order of their paths. */
   interface Loader {
     SSLContext load(List<byte[]> contents) throws IOException, GeneralSecurityException;
   }
@@ -36,7 +36,7 @@ final class ReloadingContext extends SSLContext {
     this.spi = spi;
   }
 
-  /** Why the files could not be used the last time, so that the earlier ones were; null: they could. */
+  /** Returns the error of the last attempt to read the files, or null if it succeeded. */
   Exception failure() {
     return spi.failure;
   }
@@ -71,7 +71,10 @@ final class ReloadingContext extends SSLContext {
       if (loaded == null || !loaded.contents.equals(comparable)) loaded = new Loaded(comparable, loader.load(contents));
     }
 
-    /** A file may be half written, or was deleted after the start. The last good ones serve meanwhile. */
+    /**
+     * Reads the files again, and returns their context. If one is half written or deleted, returns the last good
+     * context.
+     */
     private SSLContext current() {
       try {
         load();

@@ -12,27 +12,28 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * A number whose caller says that COMMIT has succeeded. If its row is missing, a savepoint has undone it or the database has lost
- * it. Only an unchanged epoch proves the first.
+ * A number whose COMMIT the program has reported as successful. If its row is missing, either a savepoint has undone
+ * it, or the database has lost it. The number may return only in the first case, which an unchanged {@link Epoch}
+ * proves.
  */
 final class ReportedCommit {
   private static final long CLOSE_NS = TimeUnit.SECONDS.toNanos(2);
   private static final Set<ReportedCommit> OPEN = ConcurrentHashMap.newKeySet();
 
-  /** The cluster has been told. */
+  /** Completes when the number's outcome has been reported to the cluster. */
   final CompletableFuture<Void> done = new CompletableFuture<>();
-  /** The settler has got the number. */
+  /** True once the number is queued at the settler. */
   final AtomicBoolean isHandedOver = new AtomicBoolean();
-  /** A read after the COMMIT has not found the row. */
+  /** True if a read after the COMMIT has not found the number's row. */
   volatile boolean isRowMissing;
-  /** `verify` has passed, and has not missed the row. */
+  /** True if `verify` has passed without finding the row missing. */
   private final boolean isVerified;
   private final Settler settler;
   private final BoundReservation number;
   private final Epoch epoch;
   private final AtomicBoolean isDecided = new AtomicBoolean();
 
-  /** @param epoch of the server, at the draw; null: not known */
+  /** @param epoch the database server's epoch at the draw, or null if it is unknown */
   ReportedCommit(Settler settler, BoundReservation number, Epoch epoch, boolean isVerified) {
     this.settler = settler;
     this.number = number;
@@ -42,12 +43,15 @@ final class ReportedCommit {
     done.thenRun(() -> OPEN.remove(this));
   }
 
-  /** @param holder a settler or its session */
+  /** Returns the unfinished commits of `holder`, which is a settler or the session of a settler. */
   static List<ReportedCommit> openOf(Object holder) {
     return OPEN.stream().filter(one -> one.settler == holder || one.settler.session == holder).collect(Collectors.toList());
   }
 
-  /** Before a settler or its session closes, the table and then the cluster get a moment. */
+  /**
+   * Settles the unfinished commits of a settler or session that is about to close. It waits a short time for the table,
+   * and then reports the rest without the table's answer.
+   */
   static void finish(Object holder) {
     List<ReportedCommit> open = openOf(holder);
     for (ReportedCommit one : open) one.settler.lookNow();
@@ -65,21 +69,25 @@ final class ReportedCommit {
     }
   }
 
-  /** Whether the caller's report is enough to confirm the number if the table gives no answer. */
+  /** Returns true if the program's report is enough to confirm the number when the table gives no answer. */
   boolean isCredible() {
     return !isRowMissing && (isVerified || (epoch != null && epoch.isOutermost));
   }
 
   /**
-   * The table has a tombstone in place of the row. True: the caller must return the number.
+   * Handles a commit whose row is missing. Returns true if a savepoint has undone the row, so that the caller must
+   * return the number.
    *
-   * @param hasLostNothing see {@link NumberTable#hasLostNothing}
+   * @param hasLostNothing the test from {@link NumberTable#hasLostNothing}
    */
   boolean decideUndone(Predicate<Epoch> hasLostNothing) {
     return epoch != null && hasLostNothing.test(epoch) && isDecided.compareAndSet(false, true);
   }
 
-  /** Unless the table has decided. Other clients know nothing of the COMMIT, so they would return the number. */
+  /**
+   * Confirms the number or leaves it in doubt, unless the table has decided it. Without this report, other clients
+   * would return the number, because they know nothing of the COMMIT.
+   */
   void reportUnproven() {
     if (number.outcome != null || !isDecided.compareAndSet(false, true)) return;
     if (isVerified || isCredible()) {

@@ -5,8 +5,8 @@ import java.util.Map;
 import java.util.concurrent.CompletionStage;
 
 /**
- * A reserved number of a gapless sequence. Confirm it after the COMMIT of the record that carries it. If it is closed
- * before, it goes to the next one who asks; after {@link #depart} it stays in doubt instead.
+ * A reserved number of a gapless sequence. Confirm it after its document is stored. If it is closed without that, the
+ * number is issued again, or stays in doubt after {@link #depart}.
  */
 public final class ReservedNumber implements AutoCloseable, Holdable {
   private final Session session;
@@ -19,7 +19,7 @@ public final class ReservedNumber implements AutoCloseable, Holdable {
   private boolean isSettled;
   private boolean hasDeparted;
 
-  /** `result`: of sequence.reserve, or an entry of sequence.inDoubt. */
+  /** @param result the answer to `sequence.reserve`, or an entry of the answer to `sequence.inDoubt` */
   ReservedNumber(Session session, Holding holding, String name, Map<String, Object> scope, Map<String, Object> result) {
     this.session = session;
     this.holding = holding;
@@ -50,41 +50,42 @@ public final class ReservedNumber implements AutoCloseable, Holdable {
     return holding.lossReason();
   }
 
-  /** What is printed: the prefix and the number. */
+  /** Returns the text to print on the document: the prefix and the number. */
   public String text() {
     return text;
   }
 
-  /** The number without its prefix. */
+  /** Returns the number without its prefix. */
   public String value() {
     return (String) fields.get("value");
   }
 
-  /** The year, month or day of its counter; empty if the numbers never begin again. */
+  /** Returns the year, month or day of the number's counter. It is empty if the sequence never restarts. */
   public String period() {
     return (String) Fields.of(fields.get("scope")).get("period");
   }
 
-  /** Somebody had it before, and did not use it. */
+  /** Returns true if the number was issued before and then returned. */
   public boolean isReissued() {
     return isReissued;
   }
 
-  /** Only of a chained sequence: the hash of the document before; empty for the first one. */
+  /** Returns the hash of the previous document in a chained sequence. It is empty for the first document. */
   public String previous() {
     return previous;
   }
 
-  /** What `depart` was told of the document. */
+  /** Returns the document key that was passed to {@link #depart}, for a number from {@link Owner#inDoubt}. */
   public String document() {
     return document;
   }
 
   /**
-   * Call it before the document with the number is sent. From then on the number does not return by itself: confirm it, or
-   * roll it back with evidence. Refused `reservationLost`: do not send the document.
+   * Records that the document is about to be sent to another system. From then on, the number never returns by itself:
+   * confirm it, or roll it back with evidence.
    *
-   * @param document by which the receiver knows it, such as the key of an invoice
+   * @param document the key by which the receiver knows the document, such as the key of an invoice
+   * @throws RefusedException `reservationLost`, after which the document must not be sent
    */
   public void depart(String document) {
     Map<String, Object> departing = new HashMap<>(fields);
@@ -93,7 +94,7 @@ public final class ReservedNumber implements AutoCloseable, Holdable {
     hasDeparted = true;
   }
 
-  /** It is used for good. */
+  /** Marks the number as permanently used. */
   public void confirm() {
     end("sequence.confirm", fields);
     isSettled = true;
@@ -107,12 +108,16 @@ public final class ReservedNumber implements AutoCloseable, Holdable {
     isSettled = true;
   }
 
-  /** It was not used: the next one who asks gets it. */
+  /** Returns the unused number to its sequence, which issues it again. */
   public void rollback() {
     rollback(null);
   }
 
-  /** @param evidence what proves that a document that has departed does not count, such as the authority's answer */
+  /**
+   * Returns the number to its sequence, even after {@link #depart}.
+   *
+   * @param evidence the proof that the document which was sent does not count, such as the tax authority's answer
+   */
   public void rollback(String evidence) {
     Map<String, Object> undone = new HashMap<>(fields);
     undone.put("evidence", evidence);
@@ -130,7 +135,10 @@ public final class ReservedNumber implements AutoCloseable, Holdable {
     return fields.get("id");
   }
 
-  /** Puts the number of a document that may be stored in doubt, after `error` has kept it from being confirmed. Closing then leaves it so. */
+  /**
+   * Leaves the number in doubt, because `error` has prevented its confirmation although its document may be stored. A
+   * later `close` does not roll it back.
+   */
   void keepInDoubt(String document, Throwable error) {
     try {
       if (!hasDeparted && !isSettled) depart(document);

@@ -16,33 +16,40 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Whether a number has come back because a stored document has it. The text of an error only says where to look. */
+/**
+ * Finds out whether a transaction has failed because a stored document already has its number. The database's error
+ * message only suggests where to look, and a query then decides.
+ */
 final class RollbackCause {
   private static final String STORED = "numberStored";
-  /** A violated key has the number, and no look explains why. If that happens again, the cluster passes over the number. */
+  /**
+   * The cause if a violated key contains the number, but no query can prove a stored document. If that happens again,
+   * the cluster skips the number.
+   */
   private static final String NUMBER_KEY = "numberKey";
   private static final String VIOLATED = "keyViolated";
   private static final String OTHER = "other";
-  /** MariaDB names no table, so many keys may have the name in its error. */
+  /** The most unique keys that are queried. MariaDB's error names no table, so many keys may match its key name. */
   private static final int KEYS_MAX = 200;
-  /** A key with more values has too many ways to divide them among fewer columns. */
+  /**
+   * The most values in a violated key that is queried. With more, there are too many ways to assign them to columns.
+   */
   private static final int VALUES_MAX = 10;
-  /** A number this far below the failing one counts as recent. */
+  /** The largest distance below the failing number at which another number counts as recently issued. */
   private static final BigInteger RECENT_MAX = BigInteger.valueOf(100);
   private static final int MESSAGE_MAX = 2_000;
   private static final int LOOK_S = 2;
   /**
-   * A value that can be looked for. Other signs would need each engine's and each driver's escapes. An error shows `null` for no
-   * value, and three dots at the end of one that is cut short.
+   * Matches a key value that can be put into a query. Other characters would need escapes that differ for each engine
+   * and driver. It also excludes `null`, and a value that the error message has cut short with three dots.
    */
   private static final Pattern PLAIN_VALUE = Pattern.compile("(?!null$|.*\\.{3}$)[\\p{L}\\p{N}_ ./#-]*");
   private static final Pattern WORD = Pattern.compile("\\w+");
 
-  /** The result of a look into one unique key. */
+  /** The result of querying one unique key for the values in the error message. */
   private static final class KeyLook {
-    /** How many columns the key has. */
     final int columns;
-    /** The columns of the row that has the error's values. Null: there is none. */
+    /** The columns of the stored row that has the error's values, or null if there is no such row. */
     final List<String> row;
 
     KeyLook(int columns, List<String> row) {
@@ -53,7 +60,9 @@ final class RollbackCause {
 
   private final DrawnNumber number;
   private final Sequence sequence;
-  /** Null: no error was seen. Empty: it was not about a unique key. */
+  /**
+   * The database's message about the violated unique key. Empty after any other error, and null if no error was seen.
+   */
   private volatile String violation;
   private volatile String key = "";
   private volatile String cause;
@@ -63,7 +72,7 @@ final class RollbackCause {
     this.sequence = sequence;
   }
 
-  /** Takes note of the error that has ended the transaction. */
+  /** Records the error that has ended the transaction. */
   void note(Throwable error, Dialect dialect) {
     String message = DriverErrors.violationOf(error, dialect);
     violation = message.substring(0, Math.min(message.length(), MESSAGE_MAX));
@@ -72,12 +81,15 @@ final class RollbackCause {
     if (found.find()) key = found.group(1);
   }
 
-  /** Whether a look may find the number stored. It then joins no block, which has one cause for all its numbers. */
+  /**
+   * Returns true if a query may find a stored document with the number. Such a number is settled alone, because a block
+   * has one cause for all its numbers.
+   */
   boolean isSuspect() {
     return key.isEmpty() ? sequence.lookup != null && violation != null && !violation.isEmpty() : isInKey(number.reservation);
   }
 
-  /** Call it when the table has said that the number is aborted. It never throws. */
+  /** Determines the cause, after the table has shown that the number was not committed. It never throws. */
   void find(Statements sql, Consumer<Exception> onError) {
     if (sequence.lookup != null && number.reservation.companions.isEmpty()) {
       try {
@@ -89,7 +101,10 @@ final class RollbackCause {
     if (cause == null && violation != null) cause = ofError(sql.within(LOOK_S));
   }
 
-  /** Completes the fields of a rollback. The protocol has no cause `numberKey`, so the evidence `duplicateKey` tells it apart. */
+  /**
+   * Returns the fields of a rollback request with the cause added. The protocol has no cause `numberKey`, so that one
+   * is sent as `keyViolated` with the evidence `duplicateKey`.
+   */
   Map<String, Object> addTo(Map<String, Object> why) {
     Map<String, Object> fields = new HashMap<>(why);
     if (STORED.equals(cause) || NUMBER_KEY.equals(cause)) fields.replace("evidence", "duplicateKey");
@@ -105,13 +120,15 @@ final class RollbackCause {
     }
   }
 
-  /** A program may store the number as an integer, or with fewer zeros. */
+  /** Returns true if the violated key contains the number, even as an integer or with fewer leading zeros. */
   private boolean isInKey(BoundReservation one) {
     String digits = Pattern.quote(one.value.replaceFirst("^0+", ""));
     return key.contains(one.value) || Pattern.compile("(?<!\\d)0*" + digits + "(?!\\d)").matcher(key).find();
   }
 
-  /** Whether the message has this text between the signs with which engines set the values of a key apart. */
+  /**
+   * Returns true if the error message contains this text as a whole value of a key, between the engine's delimiters.
+   */
   private boolean isInMessage(String text) {
     return Pattern.compile("[(' -]" + Pattern.quote(text) + " *[)',-]").matcher(violation).find();
   }
@@ -136,7 +153,10 @@ final class RollbackCause {
     return (trimmed.contains(number.text()) || trimmed.contains(number.value())) && !isOfAnother ? STORED : unexplained;
   }
 
-  /** The known texts stay whole: a prefix or a company may have the separator. */
+  /**
+   * Splits the violated key into its values. The number, the company and the branch stay whole, even if they contain
+   * the separator.
+   */
   private List<String> splitKey(String separator) {
     Map<String, Object> scope = Fields.of(sequence.fields.get("scope"));
     String masked = key;
@@ -148,8 +168,8 @@ final class RollbackCause {
   }
 
   /**
-   * Whether a column has a number that the counter has issued shortly before. Its row is then probably the document of that number,
-   * and the violated key is another one, such as the number of its order.
+   * Returns true if a column holds a number that the counter has issued shortly before. Its row is then probably that
+   * number's document, and the violated key is about something else, such as an order number.
    */
   private boolean isRecentNumber(String column) {
     String value = number.value();
@@ -158,11 +178,11 @@ final class RollbackCause {
     String ending = column.substring(start.length());
     boolean isPrefix = (start + value).equals(number.text()) || !start.matches("(?s).*[\\d.]");
     if (!isPrefix || !ending.matches("\\d[\\dA-Z]*") || ending.compareTo(value) >= 0) return false;
-    // Numbers with letters have no such distance, so all earlier ones count.
+    // The distance cannot be computed for numbers with letters, so every earlier one counts as recent.
     return !(value + ending).matches("\\d+") || new BigInteger(value).subtract(new BigInteger(ending)).compareTo(RECENT_MAX) <= 0;
   }
 
-  /** Looks into each unique key that the message may be about. Empty: nobody can look. */
+  /** Queries each unique key that the error message may refer to. Returns an empty list if no query is possible. */
   private List<KeyLook> lookUp(Statements sql, List<String> values, String separator) {
     boolean isPlain = values.size() <= VALUES_MAX && values.stream().allMatch(PLAIN_VALUE.asMatchPredicate());
     if (!sql.dialect.has("uniqueKeys") || !isPlain) return List.of();
@@ -185,7 +205,7 @@ final class RollbackCause {
     }
   }
 
-  /** All ways to join neighboring values so that `columns` are left, each as a list of SQL literals. */
+  /** Returns all ways to join neighboring values so that `columns` values remain, each as a list of SQL literals. */
   private static Stream<String> divide(List<String> values, int columns, String separator) {
     if (columns == 1) return Stream.of("'" + String.join(separator, values) + "'");
     return IntStream.rangeClosed(1, values.size() - columns + 1).boxed().flatMap(size -> {

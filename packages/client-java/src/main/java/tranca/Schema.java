@@ -6,14 +6,17 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** How a value of the protocol stands on the wire: as it is, or as a place in a list of words or fields. */
+/** The conversion of a protocol value between its Java form and its form on the wire. */
 interface Schema {
-  /** IllegalArgumentException: the value does not fit; the message names the field. */
+  /**
+   * Returns the wire form of a value. Throws an IllegalArgumentException that names the field if the value does not
+   * fit.
+   */
   Object write(Object value);
 
   Object read(Object value);
 
-  /** A value that is its own form on the wire. */
+  /** The schema of a value that needs no conversion. */
   Schema PLAIN = new Schema() {
     @Override
     public Object write(Object value) {
@@ -26,7 +29,7 @@ interface Schema {
     }
   };
 
-  /** A word of a list, which stands as its place. */
+  /** One word from a fixed list. The wire has its index. */
   final class OneOf implements Schema {
     private final List<String> words;
 
@@ -44,7 +47,7 @@ interface Schema {
     @Override
     public Object read(Object place) {
       long at = (Long) place;
-      // A newer node may know more words.
+      // A newer member may know more words, so an unknown index is passed on as a number.
       return at >= 0 && at < words.size() ? words.get((int) at) : place;
     }
   }
@@ -72,7 +75,7 @@ interface Schema {
     }
   }
 
-  /** Fields by position. Those that are absent at the end are left out, in between they are nil. */
+  /** Fields that the wire has as a list, by position. An absent field is nil, or is left out at the end of the list. */
   final class Row implements Schema {
     private final Map<String, Schema> fields;
 
@@ -109,7 +112,7 @@ interface Schema {
     }
   }
 
-  /** Fields by name. */
+  /** Fields that the wire has as a map, by name. */
   final class Keyed implements Schema {
     private final Map<String, Schema> fields;
 
@@ -137,7 +140,9 @@ interface Schema {
     }
   }
 
-  /** One of several rows. Its code stands first, and the field `op` names it. */
+  /**
+   * One of several kinds of row. The wire has the kind's code first, and the Java map has its name in the field `op`.
+   */
   final class Choice implements Schema {
     private final Map<String, Long> codes;
     private final Map<String, Row> rows;

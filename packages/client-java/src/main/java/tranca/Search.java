@@ -17,34 +17,44 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 
 /**
- * Looks for the leader: asks all addresses at a time, again and again, until one of them leads. Each machine behind a name is
- * a candidate with its own thread, so one that hangs delays no other.
+ * A search for the leader. It tries all addresses in parallel, and repeats that until one of them leads. Each IP
+ * address of a host name gets a separate thread, so one that hangs delays no other.
  */
 final class Search {
-  /** Called by a thread of the search, once. */
+  /** The receiver of the connection to the leader. A thread of the search calls it once. */
   interface Found {
     void accept(Search search, Line leader);
   }
 
   private static final int DIAL_TIMEOUT_MS = 1_000;
   private static final int DIAL_TLS_TIMEOUT_MS = 2_000;
-  /** A node to which all clients connect at once needs longer. Whoever gives up early only makes it begin again. */
+  /**
+   * The upper limit for the dial timeout, which doubles after each timeout. A member is slow when all clients connect
+   * at once, and a client that gives up early only makes it repeat the work.
+   */
   static final int DIAL_TIMEOUT_MAX_MS = 16_000;
   private static final long PAUSE_MIN_MS = 10;
   private static final long PAUSE_MAX_MS = 250;
   private static final long REFUSED_PAUSE_MS = 1_000;
   static final int CANDIDATES_MAX = 64;
-  /** A leader that is not reached for this time is perhaps reached through a follower. */
+  /**
+   * The time after which the search asks followers to relay the connection, in case the leader cannot be reached
+   * directly.
+   */
   private static final long RELAY_AFTER_NS = TimeUnit.MILLISECONDS.toNanos(500);
-  /** A follower tells when another leader is elected. To dial again would cost a TLS handshake, and delay the election. */
+  /**
+   * The time for which the search stays connected to a follower, to hear the result of an election. A new dial would
+   * cost a TLS handshake, and delay the election.
+   */
   private static final int ELECTION_MS = 200;
   /**
-   * The address of a lost leader may be moving to another machine. Until it is there, the first packet of a connection is lost,
-   * and the system sends it again only after a second. So for this time that address is dialed anew in short steps.
+   * The time for which the address of a lost leader is dialed with short timeouts, because it may be moving to another
+   * machine. A connection attempt during the move loses its first packet, and the system repeats that only after a
+   * second.
    */
   static final long MOVE_NS = TimeUnit.SECONDS.toNanos(5);
   private static final long MOVE_STEP_MS = 100;
-  /** A step is at least this many times as long as the last connection there needed. */
+  /** The factor by which a short dial timeout must exceed the time that the last connection to that address took. */
   private static final int CONNECT_SLACK = 3;
 
   private final DialOptions options;
@@ -62,11 +72,13 @@ final class Search {
   private String hint;
 
   /**
-   * @param cluster the only one whose leader will do; null: any
-   * @param failures how many leaders in a row were found in vain: it begins after a pause, so that they are not asked in a
-   *     tight loop
-   * @param lost the connection to the leader that is silent or gone; null: none
-   * @param revoked gets the detail of a refusal that is final
+   * Starts the search.
+   *
+   * @param cluster the name of the cluster whose leader is wanted, or null for any
+   * @param failures the number of connections in a row that were given up. From two on, the search begins after a
+   *     pause, so that the client does not reconnect in a tight loop.
+   * @param lost the connection to the leader that is silent or gone, or null
+   * @param revoked gets the detail of a refusal for revoked credentials
    */
   Search(
       Collection<String> addresses,
@@ -87,14 +99,17 @@ final class Search {
     for (String address : addresses) ask(address, null, pauseMs);
   }
 
-  /** True: it was not over before. */
+  /** Stops the search. Returns false if it had already stopped. */
   boolean stop() {
     boolean isFirst = !isOver.getAndSet(true);
     guarded(news::signalAll);
     return isFirst;
   }
 
-  /** @param machine one of several behind the address; null: the address as a whole */
+  /**
+   * Starts a thread that dials an address, unless one runs. `machine` is one of the address's IP addresses, or null for
+   * all.
+   */
   private void ask(String address, InetAddress machine, long pauseMs) {
     String label = machine == null ? address : address + " (" + machine.getHostAddress() + ")";
     guarded(() -> {
@@ -114,7 +129,7 @@ final class Search {
       int stepMs = stepMs(address);
       if (stepMs > 0) pauseMs = Math.min(pauseMs, stepMs);
       try {
-        // In each round: a member may get another address behind its name.
+        // Resolve the name in each round, because a member may get another IP address.
         List<InetAddress> machines = Address.parse(address).machines();
         if (machine != null && (machines.size() == 1 || !machines.contains(machine))) {
           answers.forget(label);
@@ -141,7 +156,9 @@ final class Search {
     }
   }
 
-  /** The time for a connection to an address that may be moving; 0: this one is not. */
+  /**
+   * Returns the short connect timeout for an address that may be moving to another machine, or 0 for any other address.
+   */
   private int stepMs(String address) {
     if (lost == null || !lost.address.equals(address) || System.nanoTime() - startedNs >= MOVE_NS) return 0;
     return moveStepMs(lost);
@@ -156,7 +173,10 @@ final class Search {
     return (int) Math.min(Line.CONNECT_TIMEOUT_MS, Math.max(MOVE_STEP_MS, measuredMs));
   }
 
-  /** False: the search is over. Ends early when another leader is named, since everybody may know more by then. */
+  /**
+   * Pauses before the next dial, and returns false if the search is over. The pause ends early when a member names a
+   * new leader.
+   */
   private boolean pause(long pauseMs) {
     guard.lock();
     try {
@@ -169,12 +189,12 @@ final class Search {
     }
   }
 
-  /** Ends the search if the node leads, and closes the line otherwise. */
+  /** Ends the search with this connection if its member leads, and closes the connection otherwise. */
   private void consider(Line line) throws IOException {
     boolean isFirst = false;
     try {
       if (cluster != null && !cluster.equals(line.welcome.get("cluster"))) {
-        // It does not know our session, which would look as if that had been lost.
+        // Another cluster does not know our session, and its answer would make the session look lost.
         throw new IOException("it belongs to another cluster, " + line.welcome.get("cluster"));
       }
       isFirst = (line.view.leads() || willLead(line)) && stop();
@@ -184,14 +204,18 @@ final class Search {
     if (isFirst) found.accept(this, line);
   }
 
-  /** Follows the node's hints. After the loss of a leader, it also waits a moment for the election. */
+  /**
+   * Adds the addresses that a follower names to the search. After the loss of a leader, it also waits briefly for the
+   * election, and returns true if this member wins it.
+   */
   private boolean willLead(Line line) throws IOException {
     if (isOver.get()) return false;
     answers.record(line.label, "it does not lead");
     for (Object member : (List<?>) line.welcome.getOrDefault("members", List.of())) ask((String) member, null, 0);
     String named = (String) Fields.of(line.welcome.getOrDefault("leader", Map.of())).get("address");
     follow(named);
-    // The address that moves with the leader is about to leave this node.
+    // Do not wait at a follower that names the dialed address as the leader's: that virtual address is about to leave
+    // it.
     if (cluster == null || line.address.equals(named)) return false;
     Map<String, Object> leader = line.nextLeader(ELECTION_MS);
     if (line.welcome.get("node").equals(leader.get("node"))) return true;

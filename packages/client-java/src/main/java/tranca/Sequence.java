@@ -8,21 +8,21 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Which sequence of numbers is meant, and how it is defined if there is none yet.
+ * Selects a sequence of numbers, and defines it in case it does not exist yet. Each method returns a new object.
  *
  * <pre>{@code
  * Sequence orders = Sequence.named("SC5.C5_NUM").company("01").gapless(6);
  * }</pre>
  */
 public final class Sequence {
-  /** See {@link Sequence#hasDocument}. */
+  /** The application's test for whether a stored document has a number: see {@link Sequence#hasDocument}. */
   @FunctionalInterface
   public interface DocumentLookup {
     boolean hasDocument(Connection connection, DrawnNumber number) throws SQLException;
   }
 
   final Map<String, Object> fields;
-  /** Null: the application has given none. */
+  /** The function of {@link #hasDocument}, or null if the application has given none. */
   final DocumentLookup lookup;
   final boolean isReused;
 
@@ -37,34 +37,45 @@ public final class Sequence {
     return new Sequence(Map.of("name", name, "scope", scope, "omitted", List.of("company", "branch")), null, false);
   }
 
-  /** Each company has numbers of its own. Null counts as omitted. For a counter without one beside counters that have one, pass "". */
+  /**
+   * Selects the counter of a company. Null counts as omitted. If other counters of the sequence have a company, pass ""
+   * to select the one without.
+   */
   public Sequence company(String company) {
     return placed("company", company);
   }
 
-  /** Each branch of the company has numbers of its own. Null and "" are as in {@link #company}. */
+  /** Selects the counter of a branch. Null and "" have the same meaning as in {@link #company}. */
   public Sequence branch(String branch) {
     return placed("branch", branch);
   }
 
-  /** For a backdated document: `2025`, `2025-12` or `2025-12-31`, as the sequence begins again. Default: the current period. */
+  /**
+   * Selects the period for a backdated document: `2025`, `2025-12` or `2025-12-31`, for a sequence that restarts each
+   * year, month or day. Default: the current period.
+   */
   public Sequence period(String period) {
     return scoped("period", period);
   }
 
-  /** Every number is used, or its gap is on record: for reserve. From 1 on, with so many digits. */
+  /**
+   * Defines a gapless sequence that starts at 1 and has `width` digits. Each of its numbers is used, or its gap is
+   * recorded.
+   */
   public Sequence gapless(int width) {
     return spec(Map.of("kind", "gapless", "digits", "decimal", "width", width, "start", first(width)));
   }
 
-  /** The counter only moves forward, and numbers that are not used are lost: for next and block. */
+  /**
+   * Defines a fast sequence that starts at 1 and has `width` digits, for `next` and `block`. Unused numbers leave gaps.
+   */
   public Sequence fast(int width) {
     return spec(Map.of("kind", "fast", "digits", "decimal", "width", width, "start", first(width)));
   }
 
   /**
-   * Any definition of docs/protocol.md (`spec`), with other digits, a prefix, or periods. A new sequence with periods needs
-   * `utcOffsetMinutes`, such as -180 for Brasilia.
+   * Defines the sequence with any `spec` of docs/protocol.md, for example with a prefix or periods. A new sequence with
+   * periods needs `utcOffsetMinutes`, such as -180 for Brasilia.
    */
   public Sequence spec(Map<String, ?> spec) {
     if (spec == null || spec.get("utcOffsetMinutes") != null) return with("spec", spec);
@@ -73,14 +84,17 @@ public final class Sequence {
     return with("spec", marked);
   }
 
-  /** The largest number in use: a counter that is not there yet starts behind it. Zero means the start of the sequence. */
+  /**
+   * Makes a new counter start after `last`, the largest number already in use. With zero, it starts at the sequence's
+   * start.
+   */
   public Sequence startAfter(String last) {
     return with("seedIfAbsent", last);
   }
 
   /**
-   * Looks whether a stored document has a number that comes back from a transaction, which is then set aside. The function may
-   * run on a thread of the library. It must use the connection that it gets, and leave it open.
+   * Sets a function that says whether a stored document has a number that was rolled back. If so, the number is set
+   * aside. The function may run on a thread of the library. It must use the connection that it gets, and leave it open.
    */
   public Sequence hasDocument(DocumentLookup lookup) {
     return new Sequence(fields, lookup, isReused);
@@ -94,7 +108,7 @@ public final class Sequence {
     return new Sequence(fields, lookup, isReused);
   }
 
-  /** The scope of a number that was issued in this period. */
+  /** Returns the scope (company, branch and period) of a number that was issued in this period. */
   Map<String, Object> scopeIn(Object period) {
     Map<String, Object> scope = new HashMap<>(Fields.of(fields.get("scope")));
     scope.put("period", period);

@@ -116,7 +116,10 @@ final class Session implements Caller {
     mustNotBeDown(pending);
   }
 
-  /** @param others what else was asked, with its answer */
+  /**
+   * Returns the error for a call that found no leader. `others` has the last answers of further addresses, such as a
+   * gateway's.
+   */
   UnreachableException unreachable(Map<String, String> others) {
     LastAnswers all = new LastAnswers();
     link.answers.copy().forEach(all::record);
@@ -124,7 +127,7 @@ final class Session implements Caller {
     return new UnreachableException(binding.whyUnreachable(all.describe()), all.copy());
   }
 
-  /** Ends a session that nobody wants any more, without a wait. */
+  /** Ends the session in this process, without telling the cluster. */
   void discard() {
     inbox.finish(ClosedException::new);
   }
@@ -145,8 +148,9 @@ final class Session implements Caller {
   }
 
   /**
-   * The namespace is that of the session, if no other is named. An interrupt ends a read, and a request whose grant can be given
-   * back. Any other command waits for its answer, and leaves the interrupt for the caller.
+   * Sends a request, and waits for its answer. The namespace defaults to that of the session. An interrupt ends the
+   * wait for a read, or for a grant that can be given back. Any other command waits for its answer, and keeps the
+   * interrupt flag set.
    */
   @Override
   public Map<String, Object> request(String operation, Map<String, ?> fields) {
@@ -172,7 +176,7 @@ final class Session implements Caller {
     return pending;
   }
 
-  /** If the wait ends before the answer, the request stays, and what it grants is given back. */
+  /** Sends a request, and waits for its answer. If the wait ends first, a grant that arrives later is given back. */
   Map<String, Object> request(Pending pending, Wait wait) {
     if (wait.isInterruptible && Thread.currentThread().isInterrupted()) throw aborted(pending);
     mustNotBeDown(pending);
@@ -181,8 +185,8 @@ final class Session implements Caller {
   }
 
   /**
-   * Does nothing if the client was closed: that has given back everything. A thread that was interrupted does not wait for the
-   * answer, and its work was no failure.
+   * Sends a request that releases a grant. It does not throw if the client was closed, which has released everything.
+   * An interrupted thread does not wait for the answer, and gets no error either.
    */
   void giveBack(Pending pending) {
     try {
@@ -198,7 +202,8 @@ final class Session implements Caller {
     if (Contract.PROTOCOL.operation(operation).request.has("namespace")) {
       whole.putIfAbsent("namespace", namespace);
     }
-    // Its deadline has passed. Only -1 is the protocol's wait without end.
+    // In the protocol, only -1 means an endless wait. Other negative waits come from a deadline that has passed, and
+    // count as 0.
     Object waitMs = whole.get("waitMs");
     if (waitMs instanceof Number && ((Number) waitMs).longValue() < -1) whole.put("waitMs", 0);
     return new Pending(operation, whole);
@@ -233,7 +238,10 @@ final class Session implements Caller {
     throw unreachable(Map.of());
   }
 
-  /** The exception was made by another thread: this one's stack is what helps. */
+  /**
+   * Returns the cause of a failed future with the caller's stack trace, which is more useful than that of the session's
+   * thread.
+   */
   static RuntimeException causeOf(Exception wrapper) {
     RuntimeException cause = (RuntimeException) wrapper.getCause();
     cause.setStackTrace(new Throwable().getStackTrace());
@@ -257,7 +265,7 @@ final class Session implements Caller {
     return link.members;
   }
 
-  /** It was lost or closed. */
+  /** Returns true if the session was lost, refused or closed. */
   @Override
   public boolean hasEnded() {
     return inbox.hasEnded();
@@ -276,16 +284,16 @@ final class Session implements Caller {
     return inbox.hasEnded() && inbox.endError() instanceof SessionLostException;
   }
 
-  /** For how long the session is guaranteed if nothing more is heard. */
+  /** Returns how long the session is guaranteed if the cluster sends nothing more. */
   long remainingNs() {
     if (inbox.hasEnded()) return 0;
     long remainingNs = guarantee.remainingNs();
-    // The thread may not have run since this process stood still.
+    // Wake the session's thread, which may not have noticed yet that this process was paused.
     if (remainingNs == 0) inbox.post(() -> {});
     return remainingNs;
   }
 
-  /** Why everything was lost with its end. */
+  /** Returns the loss reason that the session's grants report after its end. */
   String endReason() {
     return inbox.endError() instanceof ClosedException ? "closed" : "sessionLost";
   }
@@ -298,11 +306,11 @@ final class Session implements Caller {
       requests.beginClosing();
     });
     try {
-      // If two threads close it, both wait: the first one to go on would end the connection. So would a thread that was
-      // interrupted, and the cluster would keep everything until the session's time is over, so an interrupt ends no wait.
+      // Every closing thread waits for the answer, even an interrupted one. A thread that went on would end the
+      // connection, and the cluster would keep all grants until the session expires.
       if (isOpen) Wait.UNINTERRUPTIBLE.atMost(CLOSE_TIMEOUT_NS).on(closing.answer);
     } catch (ExecutionException | InterruptedException | TimeoutException error) {
-      // The session ends with its time to live.
+      // The cluster ends the session anyway when its time to live is over.
     }
     inbox.finish(ClosedException::new);
   }

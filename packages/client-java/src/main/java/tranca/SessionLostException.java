@@ -2,10 +2,13 @@ package tranca;
 
 import java.util.Map;
 
-/** The session can no longer be guaranteed: everything that it held counts as lost. Final: connect again. */
+/**
+ * Thrown when the client can no longer be sure that its session lives. Everything that the session held counts as lost.
+ * A connector opens a new session, and any other client must connect again.
+ */
 public final class SessionLostException extends TrancaException {
   private static final long serialVersionUID = 1;
-  /** The maps of java.util are serializable. */
+  /** The last answer of each address. It is serializable, because it is a map of java.util. */
   @SuppressWarnings("serial")
   private final Map<String, String> addresses;
 
@@ -14,7 +17,7 @@ public final class SessionLostException extends TrancaException {
     this.addresses = addresses;
   }
 
-  /** What each address answered last. */
+  /** Returns the last answer or error of each address. */
   public Map<String, String> addresses() {
     return addresses;
   }

@@ -9,28 +9,31 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
 
 /**
- * One session after another. A session looks for the leader until it has found one. A lost session is followed by a new one at
- * once, and a refused one after a pause. The new session opens only after the cluster has ended the lost one.
+ * The sessions of a connector, one after another. Each searches for the leader until it has found one. A new session
+ * follows a lost one at once, and a refused one after a pause. It opens only after the cluster has ended the lost one.
  */
 final class Sessions implements Caller {
   /** The pause after a refused session doubles between these limits. */
   private static final long PAUSE_MIN_MS = 100;
   private static final long PAUSE_MAX_MS = 5_000;
-  /** When a session has been looking for the leader this long, nobody waits for the answer to a report any more. */
+  /** The time without an open session after which {@link #await} stops waiting for the answer to a number's report. */
   private static final long REPORT_NS = TimeUnit.SECONDS.toNanos(2);
   private static final long LOOK_NS = TimeUnit.MILLISECONDS.toNanos(100);
 
   final long patienceNs;
   private final boolean failsFast;
   private final Function<LostSession, Session> begin;
-  /** Nobody waits for the cluster under it. A monitor would pin virtual threads. */
+  /**
+   * Guards the replacement of the session. It is never held during a wait for the cluster. A monitor would pin virtual
+   * threads.
+   */
   private final ReentrantLock guard = new ReentrantLock();
   private volatile Session latest;
   private volatile long begunNs;
   private volatile long pauseMs = PAUSE_MIN_MS;
   private volatile boolean isClosed;
 
-  /** @param begin gives a session that is being opened, after the end of the lost session that it gets */
+  /** @param begin starts a new session. It gets the lost session that must end first, or null. */
   Sessions(Function<LostSession, Session> begin, long patienceNs, boolean failsFast) {
     this.begin = begin;
     this.patienceNs = patienceNs;
@@ -38,7 +41,7 @@ final class Sessions implements Caller {
     replace(null);
   }
 
-  /** It is open, is being opened, or was refused a moment ago. */
+  /** Returns the newest session, which is open, is being opened, or was refused a moment ago. */
   @Override
   public Session current() {
     Session session = latest;
@@ -46,7 +49,7 @@ final class Sessions implements Caller {
     return latest;
   }
 
-  /** UnreachableException: none was open within the connector's patience. */
+  /** Returns the open session. Throws UnreachableException if none opens within the connector's patience. */
   @Override
   public Session live(Wait wait) {
     Session session = current();
@@ -96,7 +99,7 @@ final class Sessions implements Caller {
     return delivered;
   }
 
-  /** The request goes on after the wait. */
+  /** Waits for the answer to a request from {@link #start}. If the wait ends first, the request stays queued. */
   @Override
   public Map<String, Object> await(Pending pending, Wait wait) {
     for (long sinceNs = System.nanoTime(); ; ) {
@@ -118,14 +121,14 @@ final class Sessions implements Caller {
     guard.lock();
     isClosed = true;
     guard.unlock();
-    // A session that is not open has nobody to tell.
+    // A session that has not opened does not exist at the cluster, so it needs no `session.close`.
     if (latest.number() == 0) latest.discard();
     else latest.close();
   }
 
   /**
-   * Any session may confirm a number by its id, and a second confirmation does no harm. So a confirmation is sent until a session
-   * has delivered it.
+   * Sends a request in the current session. A confirmation is repeated in the next session if this one is lost. That is
+   * safe, because any session may confirm a number, and a duplicate is harmless.
    */
   private void deliver(Pending delivered) {
     CompletableFuture<Map<String, Object>> answer;

@@ -28,45 +28,64 @@ import java.util.function.Predicate;
 import javax.sql.DataSource;
 
 /**
- * Settles the numbers of one database by what its table says: those that callers hand over, and those of lost holders. It also
- * checks and prunes the table. Every living client runs one.
+ * Settles the numbers of one database according to its table `tranca_numbers`: those that callers hand over, and those
+ * of lost clients. It also checks and prunes the table. Each {@link Numbers} object has one.
  *
- * <p>One thread does it with one connection, in short batches. Only a check waits for the cluster while it has the connection.
+ * <p>One thread does the work in short batches, with one connection. Only a check of the table waits for the cluster
+ * while it holds that connection.
  */
 final class Settler {
   private static final long ROUND_NS = TimeUnit.SECONDS.toNanos(2);
   private static final long BATCH_NS = TimeUnit.MILLISECONDS.toNanos(200);
-  /** A step that lasts longer may be waiting for the caller itself, which has the last connection or the open row. */
+  /**
+   * The time after which callers stop waiting for one step of the settler. That step may be waiting for the caller
+   * itself, which holds the pool's last connection or the uncommitted row.
+   */
   private static final long STEP_NS = TimeUnit.SECONDS.toNanos(1);
-  /** A caller that knows its result waits only this long for the thread to get a connection. */
+  /** The longest time for which a caller that already knows its outcome waits for the settler to get a connection. */
   private static final long LEASE_NS = TimeUnit.MILLISECONDS.toNanos(100);
   /** A draw waits at most this long for the numbers that its process has just rolled back. */
   private static final long RETURN_NS = TimeUnit.MILLISECONDS.toNanos(500);
-  /** After so many rollbacks of one number, draws no longer wait for it. A stored document may have it. */
+  /**
+   * The number of rollbacks of one number after which draws no longer wait for it, because a stored document may have
+   * it.
+   */
   private static final int SUSPICIOUS_MAX = 3;
-  /** Reported commits wait this long for others, so that one statement finds the rows of many. */
+  /** The time for which reported commits are collected, so that one statement finds the rows of many. */
   private static final long GATHER_NS = TimeUnit.MILLISECONDS.toNanos(100);
   private static final long CALLER_NS = TimeUnit.SECONDS.toNanos(5);
   private static final long LOOK_NS = TimeUnit.MILLISECONDS.toNanos(50);
   private static final long FIRST_PRUNE_NS = TimeUnit.HOURS.toNanos(1);
   private static final long PRUNE_NS = TimeUnit.DAYS.toNanos(1);
-  /** A cluster that is restored from a backup asks again about reservations of that time. */
+  /**
+   * The age at which rows may be pruned. They are kept this long because a cluster that is restored from a backup asks
+   * about old reservations again.
+   */
   private static final long KEPT_MS = TimeUnit.DAYS.toMillis(90);
   private static final int PAGE = 1_000;
-  /** A number that does not fit goes into doubt with its time to live, and a round settles it. */
+  /**
+   * The capacity of the settler's queue. A number that does not fit goes into doubt when it expires, and a later round
+   * settles it.
+   */
   private static final int HANDED_MAX = 10_000;
-  /** After so many open numbers of one holder, or one long step, its others wait for the next round. */
+  /**
+   * The most failed attempts in one round for the numbers of one holder. Its other numbers then wait for the next
+   * round, as they do after one slow attempt.
+   */
   private static final int OPEN_OF_HOLDER_MAX = 50;
-  /** Who settles, as the cluster's lists show it. */
+  /** The owner name under which the cluster's lists show the settler. */
   private static final String OWNER = "settler";
 
   /** One attempt to settle a number. */
   private static final class Attempt {
     final BoundReservation number;
-    /** Session and owner of a doubt; null for a number that a caller has handed over. */
+    /** The session and owner that drew a number in doubt. Null for a number that a caller has handed over. */
     final Object holder;
     final CompletableFuture<Void> done = new CompletableFuture<>();
-    /** The table lacks the row, and a failover may have lost it. So the report waits for a check of the table. */
+    /**
+     * True if the table lacks the number's row. A failover may have lost it, so the report waits for a check of the
+     * table.
+     */
     boolean isMissing;
 
     Attempt(BoundReservation number, Object holder) {
@@ -81,32 +100,39 @@ final class Settler {
   private final TableCheck check;
   private final Consumer<Exception> onError;
   private final BlockingQueue<Attempt> handed = new LinkedBlockingQueue<>(HANDED_MAX);
-  /** Reported commits that wait for others. */
+  /** The reported commits that are being collected for one common read. */
   private final Queue<BoundReservation> gathered = new ConcurrentLinkedQueue<>();
   private final AtomicBoolean isGathering = new AtomicBoolean();
   private final ExitHook exitHook = new ExitHook(() -> ReportedCommit.finish(this));
-  /** Numbers that callers have rolled back. Each future ends when draws need not wait for its number any more. */
+  /**
+   * The numbers that callers have rolled back. Each future completes when draws no longer need to wait for its number.
+   */
   private final Map<BoundReservation, CompletableFuture<Void>> returning = new ConcurrentHashMap<>();
-  /** How often the application has rolled back each number, by counter and value. The library does not see those errors. */
+  /**
+   * The count of rollbacks for each counter and value. It stands in for the application's errors, which the library
+   * does not see.
+   */
   private final Map<String, Integer> suspicious = new ConcurrentHashMap<>();
-  /** One for each caller that waits in {@link #settleDoubts}. */
+  /** One future for each caller that waits for the next round, as in {@link #settleDoubts}. */
   private final Queue<CompletableFuture<Integer>> askedRounds = new ConcurrentLinkedQueue<>();
   private final Semaphore wakeUps = new Semaphore(0);
   private final AtomicBoolean hasThread = new AtomicBoolean();
   private final AtomicBoolean isPlaceInQuestion = new AtomicBoolean();
-  /** When the thread began to wait for the pool or for a statement; null: it waits for neither. */
+  /**
+   * The time at which the settler's thread began to wait for the pool or for a statement. Null if it waits for neither.
+   */
   private volatile Long stepSinceNs;
   private volatile boolean hasConnection;
   private final AtomicBoolean isWatching = new AtomicBoolean();
   private volatile boolean isStopped;
 
-  // All below belongs to the thread.
+  // Only the settler's thread uses the fields below.
   private long pruneAtNs = System.nanoTime() + FIRST_PRUNE_NS;
-  /** For each doubt, the count of attempts at its last one. */
+  /** For the id of each number in doubt, the value of `attempts` when it was last tried. */
   private Map<Long, Long> triedAt = new HashMap<>();
   private long attempts;
   private final Map<Object, Integer> openOfHolder = new HashMap<>();
-  /** Numbers of this process for which the database has not answered. */
+  /** The numbers of this process whose outcome the database has not given yet. Each round tries them again. */
   private final Set<BoundReservation> unanswered = new LinkedHashSet<>();
 
   Settler(Caller session, DataSource source, NumberTable table, TableCheck check, Consumer<Exception> onError) {
@@ -117,7 +143,10 @@ final class Settler {
     this.onError = onError;
   }
 
-  /** Waits a moment for the first round. A program that ends soon would otherwise never settle the numbers of an earlier run. */
+  /**
+   * Starts the settler, and waits briefly for its first round. Otherwise a short program would never settle the numbers
+   * of an earlier run.
+   */
   void start() {
     CompletableFuture<Integer> round = new CompletableFuture<>();
     round.whenComplete((left, error) -> {
@@ -128,11 +157,13 @@ final class Settler {
     try {
       Wait.UNINTERRUPTIBLE.atMost(ROUND_NS).on(round);
     } catch (TimeoutException | ExecutionException | InterruptedException error) {
-      // The rounds go on in the background.
+      // The first round is slow or has failed. The settler continues in the background.
     }
   }
 
-  /** After the end of the background work, a thread runs only while callers ask for something. */
+  /**
+   * Wakes the settler's thread, or starts one. After {@link #stop}, a thread runs only while callers have work for it.
+   */
   void wake() {
     wakeUps.release();
     if (hasThread.compareAndSet(false, true)) Threads.start("tranca-settler", this::run);
@@ -143,7 +174,7 @@ final class Settler {
     wakeUps.release();
   }
 
-  /** A draw has met another place: the database may have been moved. */
+  /** Makes the settler check where the database is, because a draw has found it in an unexpected place. */
   void questionPlace() {
     isPlaceInQuestion.set(true);
     wake();
@@ -151,7 +182,8 @@ final class Settler {
 
   private void startCommit(BoundReservation number) {
     gathered.add(number);
-    // The program may soon close its pool. A number that only its row can prove would then stay in doubt, so it must not wait.
+    // Read at once if only the row can prove the commit, or if no exit hook will run. The program may soon close its
+    // pool, and the number would then stay in doubt.
     if (!isRunning() || !exitHook.add() || !number.commit.isCredible()) {
       lookNow();
     } else if (isGathering.compareAndSet(false, true)) {
@@ -163,7 +195,7 @@ final class Settler {
     watchCommits();
   }
 
-  /** Ends the wait of the reported commits for others. */
+  /** Hands the collected commits to the settler's thread now, without waiting for more. */
   void lookNow() {
     if (gathered.isEmpty()) return;
     for (BoundReservation number = gathered.poll(); number != null; number = gathered.poll()) {
@@ -172,7 +204,10 @@ final class Settler {
     wake();
   }
 
-  /** The thread may wait for the database so long that other clients would settle these numbers. */
+  /**
+   * Reports the open commits without the table if the settler's thread is stuck at the database. Otherwise other
+   * clients would settle those numbers.
+   */
   private void watchCommits() {
     if (!isWatching.compareAndSet(false, true)) return;
     CompletableFuture.delayedExecutor(STEP_NS, TimeUnit.NANOSECONDS, Threads::runListener).execute(() -> {
@@ -192,7 +227,8 @@ final class Settler {
       if (number.commit.isHandedOver.compareAndSet(false, true)) startCommit(number);
       return number.commit.done;
     }
-    // The thread may wait for a check or for the database longer than this process lives.
+    // Tell the cluster at once that the number is uncommitted, because this process may end before the settler gets to
+    // it.
     if (!table.dialect.isFile()) logging(() -> check.reportUncommitted(table.id, number.takeUnannounced()));
     Attempt attempt = new Attempt(number, null);
     if (handed.offer(attempt)) wake();
@@ -200,13 +236,15 @@ final class Settler {
     return attempt.done;
   }
 
-  /** Waits for the result of {@link #settleLater} as long as the thread gets on. */
+  /** Waits for a result of {@link #settleLater}, but only while the settler's thread makes progress. */
   void await(BoundReservation number, CompletableFuture<Void> done) {
     lookNow();
     awaitUnless(done, () -> isStalled(number.commit != null && number.commit.isCredible() && !hasConnection ? LEASE_NS : STEP_NS));
   }
 
-  /** Counts a rollback of this number. */
+  /**
+   * Counts a rollback of this number. Returns true if it was rolled back so often that draws should not wait for it.
+   */
   boolean keepsFailing(BoundReservation number) {
     if (suspicious.size() >= HANDED_MAX) suspicious.clear();
     return suspicious.merge(number.row.get("counter") + " " + number.row.get("value"), 1, Integer::sum) >= SUSPICIOUS_MAX;
@@ -219,12 +257,12 @@ final class Settler {
     limited.thenRun(() -> returning.remove(number, limited));
   }
 
-  /** Before a draw: the numbers that this process has just rolled back get a moment to become free. */
+  /** Waits briefly until the numbers of this sequence that the process has just rolled back are free again. */
   void awaitReturns(Sequence sequence) {
     if (returning.isEmpty()) return;
     CompletableFuture<?>[] own =
         returning.entrySet().stream().filter(one -> one.getKey().isOf(sequence)).map(Map.Entry::getValue).toArray(CompletableFuture<?>[]::new);
-    // The caller may hold the connection for which the thread waits.
+    // Stop waiting if the settler gets no connection, because the caller itself may hold the pool's last one.
     awaitUnless(CompletableFuture.allOf(own), () -> !hasConnection && isStalled(LEASE_NS));
   }
 
@@ -239,7 +277,7 @@ final class Settler {
     }
   }
 
-  /** Waits for a round. Returns how many doubts stay. */
+  /** Runs a round of settling, and returns how many numbers stay in doubt. */
   int settleDoubts() {
     CompletableFuture<Integer> round = new CompletableFuture<>();
     askedRounds.add(round);
@@ -254,7 +292,9 @@ final class Settler {
     }
   }
 
-  /** Tells the cluster the outcomes that are known. If it does not hear one now, a later round reports it. */
+  /**
+   * Reports the known outcomes to the cluster, and waits for the answers. A later round repeats a report that fails.
+   */
   void report(List<BoundReservation> numbers) {
     report(numbers, List.of());
   }
@@ -268,12 +308,12 @@ final class Settler {
     answers.forEach(this::logging);
   }
 
-  /** The same for one number, without a wait for the answer. */
+  /** Reports the outcome of one number to the cluster, without waiting for the answer. */
   void send(BoundReservation number) {
     if (!number.confirmSoon(table.id, this::log)) logging(() -> number.report(table.id));
   }
 
-  /** Sends an outcome that a caller has found itself. The result ends with the cluster's answer. */
+  /** Reports an outcome that a caller has found itself. The returned future completes with the cluster's answer. */
   CompletableFuture<Void> startReport(BoundReservation number) {
     CompletableFuture<Void> done = number.commit != null ? number.commit.done : new CompletableFuture<>();
     if (number.outcome == NumberTable.Outcome.ABORTED) noteReturn(number, done);
@@ -286,7 +326,7 @@ final class Settler {
     return done;
   }
 
-  /** As {@link #startReport}, with a limited wait for the answer. */
+  /** Reports an outcome as {@link #startReport} does, and waits a limited time for the answer. */
   void awaitReport(BoundReservation number) {
     awaitUnless(startReport(number), () -> false);
   }
@@ -296,7 +336,7 @@ final class Settler {
     try {
       onError.accept(error);
     } catch (RuntimeException ignored) {
-      // A broken log must not fail a transaction that has committed.
+      // A failing error listener must not fail a transaction that has committed.
     }
   }
 
@@ -348,7 +388,10 @@ final class Settler {
     }
   }
 
-  /** The doubts that were tried longest ago come first. */
+  /**
+   * Tries to settle this database's numbers in doubt, beginning with the least recently tried. Returns how many stay in
+   * doubt.
+   */
   private int round() {
     List<Attempt> doubts = new ArrayList<>();
     Map<String, Object> asked = new HashMap<>(Map.of("database", table.id, "limit", PAGE));
@@ -394,7 +437,7 @@ final class Settler {
     return new Attempt(new BoundReservation(session, fields, Fields.of(doubt.get("row"))), holder);
   }
 
-  /** Tries these doubts, and whatever callers hand over meanwhile. */
+  /** Tries to settle these numbers in doubt, and any numbers that callers hand over meanwhile. */
   private void work(Deque<Attempt> doubts) {
     do {
       if (isStopped) doubts.clear();
@@ -402,7 +445,7 @@ final class Settler {
       List<Attempt> batch = new ArrayList<>();
       List<BoundReservation> missing = withoutGuard(sql -> runBatch(sql, doubts, batch), error -> {
         if (batch.stream().anyMatch(attempt -> attempt.isMissing)) reportFailure(error);
-        // The database is away: a later round finds them all again.
+        // The database is unreachable, so give up on all queued numbers. A later round finds them again.
         handed.drainTo(batch);
         doubts.clear();
       });
@@ -425,9 +468,13 @@ final class Settler {
     if (!handed.isEmpty()) wakeUps.release();
   }
 
-  /** Gives the numbers whose rows are missing. If all numbers are reported commits with their rows, it may need no guard. */
+  /**
+   * Decides one batch of numbers, and returns those whose rows are missing. If one read finds the rows of all queued
+   * numbers, it skips the statements of {@link NumberTable#guarded}.
+   */
   private List<BoundReservation> runBatch(Statements unguarded, Deque<Attempt> doubts, List<Attempt> batch) throws SQLException {
-    // With autocommit, no COMMIT follows a read, so the read cannot store work of the application. Plain SQL may read dirty.
+    // With autocommit, a read is followed by no COMMIT that could store the application's work, so it needs no guard.
+    // The generic dialect always needs one, because it may read uncommitted rows.
     boolean readsFirst = unguarded.connection.getAutoCommit() && table.dialect != Dialect.GENERIC;
     if (readsFirst) decidePresent(unguarded, batch);
     if (handed.isEmpty() && doubts.isEmpty()) return List.of();
@@ -437,7 +484,9 @@ final class Settler {
     });
   }
 
-  /** Gives the numbers whose rows are missing, after one check for all of them. */
+  /**
+   * Checks the table once if any rows of the batch are missing. Returns the numbers that may be reported as missing.
+   */
   private List<BoundReservation> checkMissing(Statements sql, List<Attempt> batch) throws SQLException {
     List<BoundReservation> missing = new ArrayList<>();
     for (Attempt attempt : batch) {
@@ -450,7 +499,10 @@ final class Settler {
     return missing;
   }
 
-  /** Most reported commits have their rows, so one statement for each counter decides them. They move into the batch. */
+  /**
+   * Reads the rows of the queued commits with one statement for each counter. Moves the numbers that are decided into
+   * the batch.
+   */
   private void decidePresent(Statements sql, List<Attempt> batch) {
     List<BoundReservation> commits = new ArrayList<>();
     handed.stream().limit(BoundReservation.BLOCK_MAX).map(attempt -> attempt.number)
@@ -458,7 +510,7 @@ final class Settler {
     try {
       table.notePresent(sql, commits);
     } catch (SQLException error) {
-      // The error comes again when a number is decided alone.
+      // Ignore the error here. It comes again, and is logged, when each number is decided alone.
     }
     handed.removeIf(attempt -> attempt.number.outcome != null && batch.add(attempt));
   }
@@ -475,12 +527,12 @@ final class Settler {
   private List<Attempt> decideBatch(Statements sql, Deque<Attempt> doubts, List<Attempt> batch) {
     long startedNs = System.nanoTime();
     for (boolean isCallersTurn = true; System.nanoTime() - startedNs < BATCH_NS; isCallersTurn = !isCallersTurn) {
-      // Callers and doubts take turns.
+      // Alternate between the callers' numbers and the numbers in doubt, so that neither kind starves.
       Attempt next = doubts.isEmpty() || (isCallersTurn && !handed.isEmpty()) ? handed.poll() : doubts.poll();
       if (next == null) return batch;
       decide(sql, next, batch);
     }
-    // Busy callers must not keep the doubts waiting.
+    // Try at least one number in doubt in each batch, even if the callers' numbers have used up its time.
     if (!doubts.isEmpty()) decide(sql, doubts.remove(), batch);
     return batch;
   }
@@ -521,7 +573,10 @@ final class Settler {
     }
   }
 
-  /** Null: it failed, and the error was logged. */
+  /**
+   * Runs a step on a pooled connection that is checked to be outside any transaction. Logs a failure, and returns null
+   * then.
+   */
   private <T> T withConnection(NumberTable.Step<T> step) {
     return withConnection(step, error -> {});
   }
@@ -534,7 +589,10 @@ final class Settler {
     stepSinceNs = System.nanoTime();
   }
 
-  /** The step gets a connection of the pool that may have work of the application. */
+  /**
+   * Runs a step on a pooled connection without checking it, so the connection may be in a transaction of the
+   * application.
+   */
   private <T> T withoutGuard(NumberTable.Step<T> step, Consumer<Exception> onFailure) {
     beginStep();
     try (Connection connection = source.getConnection()) {

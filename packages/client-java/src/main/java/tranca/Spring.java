@@ -3,7 +3,10 @@ package tranca;
 import java.util.Optional;
 import javax.sql.DataSource;
 
-/** Keeps the library out of Spring's transactions. Spring is no dependency, so it is asked by reflection. */
+/**
+ * Detects Spring's transactions, so that the library stays out of them. It uses reflection, because Spring is not a
+ * dependency.
+ */
 final class Spring {
   private static final Class<?> PROXY = find("org.springframework.jdbc.datasource.TransactionAwareDataSourceProxy");
   private static final Class<?> MANAGER = find("org.springframework.transaction.support.TransactionSynchronizationManager");
@@ -11,7 +14,7 @@ final class Spring {
 
   private Spring() {}
 
-  /** The pool behind a proxy that would hand out the connection of the application's transaction. */
+  /** Returns the pool behind Spring's proxy, which would hand out the connection of the application's transaction. */
   static DataSource poolOf(DataSource source) {
     if (PROXY == null || !PROXY.isInstance(source)) return source;
     try {
@@ -21,7 +24,7 @@ final class Spring {
     }
   }
 
-  /** Whether a transaction of Spring on this thread has a connection of `source`. */
+  /** Returns true if a Spring transaction on this thread holds a connection of `source`. */
   static boolean holdsConnection(DataSource source) {
     try {
       return MANAGER != null && (Boolean) MANAGER.getMethod("hasResource", Object.class).invoke(null, source);

@@ -13,25 +13,28 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
 /**
- * Connections to the other members that stay open while a leader serves. A machine without power closes no connection, so the
- * news of the next leader must come from the others.
+ * The connections to the other members that stay open while a leader serves. A machine that loses power closes no
+ * connection, so only the other members can announce the next leader.
  *
- * <p>All belongs to the session's thread. An SSLSocket can only be read by a thread that waits, so the thread that makes a
- * connection stays as its reader. It goes on when that node leads.
+ * <p>Only the session's thread uses this class. The thread that dials a connection stays as its reader, even after that
+ * member becomes the leader.
  */
 final class Standbys {
   private static final int STANDBYS_MAX = 4;
-  /** Nobody waits for them, so they may take time: the clients of a member that comes back do not all dial at once. */
+  /**
+   * The shortest pause before a standby connection is dialed. Nobody waits for it, and a long random pause keeps all
+   * clients from dialing a restarted member at once.
+   */
   private static final long PAUSE_MIN_NS = TimeUnit.SECONDS.toNanos(2);
   private static final long PAUSE_MAX_NS = TimeUnit.SECONDS.toNanos(60);
-  /** A quiet connection gets a ping after this time, and is closed if it stays quiet for as long again. */
+  /** The time after which a quiet connection gets a ping. It is closed if it then stays quiet for the same time. */
   private static final long KEEP_ALIVE_NS = TimeUnit.SECONDS.toNanos(15);
 
   private static final class Endpoint {
-    /** Its next dial, or the next look at its connection. */
+    /** The time of the next dial, or of the next keep-alive check if the endpoint is connected. */
     long dueNs;
     int failures;
-    /** The node that answered here last. */
+    /** The id of the member that last answered at this address, or null. */
     Long node;
     Line line;
     boolean isDialing;
@@ -52,8 +55,8 @@ final class Standbys {
   private long dueNs = System.nanoTime();
 
   /**
-   * @param receiver passes what a connection says to {@link #hear}
-   * @param post runs something on the session's thread; false: the session has ended
+   * @param receiver gets the messages of the connections, and must pass them to {@link #hear}
+   * @param post runs a task on the session's thread, and returns false if the session has ended
    */
   Standbys(DialOptions dialing, Line.Receiver receiver, Predicate<Runnable> post) {
     this.dialing = dialing;
@@ -65,12 +68,14 @@ final class Standbys {
     return lines.isEmpty();
   }
 
-  /** When {@link #keep} has something to do. */
+  /** Returns the time at which {@link #keep} next has work. */
   long dueNs() {
     return dueNs;
   }
 
-  /** The leader or its members have changed. With another leader, earlier failures are forgotten. */
+  /**
+   * Updates the endpoints after a change of the leader or of the members. A new leader resets their counts of failures.
+   */
   void follow(Line next, Collection<String> addresses) {
     Map<String, Endpoint> before = endpoints;
     boolean isNew = leader == null || !leader.node.equals(next.view.node);
@@ -105,9 +110,8 @@ final class Standbys {
   }
 
   /**
-   * True: the node has named a leader.
-   *
-   * @param message null: the connection broke
+   * Handles a message from a standby connection, and returns true if it is about the leader. A null message means that
+   * the connection broke.
    */
   boolean hear(Line from, List<?> message) {
     if (!lines.contains(from)) return false;
@@ -131,9 +135,10 @@ final class Standbys {
   }
 
   /**
-   * The connection to a node that leads in place of `current`, or null. It belongs to the caller from now on.
+   * Returns the standby connection to a member that has replaced the leader of `current`, or null. The caller then owns
+   * that connection.
    *
-   * @param current null: there is none
+   * @param current the connection to the leader, or null if there is none
    */
   Line takeLeader(Line current, boolean isSilent) {
     Line best = null;
@@ -173,12 +178,14 @@ final class Standbys {
       });
       endpoint.isDialing = true;
     } catch (OutOfMemoryError error) {
-      // The system has no thread left. The session does not depend on this one.
+      // The system cannot start another thread. The session works without this standby connection.
       fail(endpoint);
     }
   }
 
-  /** Null: it has failed. If that address matters, the next search will say why. */
+  /**
+   * Connects to a member, and returns null on failure. If that address is needed later, the search reports its error.
+   */
   private Line dial(String address) {
     try {
       Line.Attempt attempt = new Line.Attempt(address, Address.parse(address).machines().get(0), address, Search.DIAL_TIMEOUT_MAX_MS);

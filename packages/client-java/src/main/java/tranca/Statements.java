@@ -14,12 +14,12 @@ import java.util.Map;
 final class Statements {
   final Connection connection;
   final Dialect dialect;
-  /** Zero: a statement waits as long as those of the application do. */
+  /** The time limit for each statement, in seconds. With zero, the application's own setting applies. */
   private final int timeoutS;
   private final boolean commitsEach;
   private final Runnable beforeEach;
 
-  /** In the application's transaction: nothing is committed or rolled back. */
+  /** Creates a runner for the application's transaction. It never commits or rolls back. */
   Statements(Connection connection, Dialect dialect) {
     this(connection, dialect, 0, false, () -> {});
   }
@@ -32,7 +32,7 @@ final class Statements {
     this.beforeEach = beforeEach;
   }
 
-  /** Each statement is a whole transaction. Only for a connection that has no work of the application. */
+  /** Returns a runner that commits each statement. Use it only on a connection without work of the application. */
   Statements alone() throws SQLException {
     return new Statements(connection, dialect, timeoutS, !connection.getAutoCommit(), beforeEach);
   }
@@ -45,7 +45,7 @@ final class Statements {
     return new Statements(connection, dialect, timeoutS, commitsEach, beforeEach);
   }
 
-  /** The rows, each as the trimmed texts of its columns. An INSERT may have some. */
+  /** Runs a statement, and returns its rows as the trimmed texts of their columns. An INSERT may return rows too. */
   List<List<String>> select(String key, Map<String, ?> values) throws SQLException {
     return select(dialect.get(key), values);
   }
@@ -66,13 +66,13 @@ final class Statements {
     });
   }
 
-  /** Whether the statement gives a number above zero. */
+  /** Returns true if the statement's first value is a number above zero. */
   boolean finds(String key, Map<String, ?> values) throws SQLException {
     List<List<String>> rows = select(key, values);
     return !rows.isEmpty() && number(rows.get(0).get(0)) > 0;
   }
 
-  /** Gives the number of rows that were changed. */
+  /** Runs a statement, and returns the number of changed rows. */
   int execute(String key, Map<String, ?> values) throws SQLException {
     return execute(dialect.get(key), values);
   }
@@ -81,7 +81,7 @@ final class Statements {
     return run(sql, values, PreparedStatement::executeUpdate);
   }
 
-  /** Some drivers write a NUMERIC with a point or an exponent. */
+  /** Parses a whole number. Some drivers write a NUMERIC with a decimal point or an exponent. */
   static long number(String text) {
     return new BigDecimal(text).longValueExact();
   }
@@ -115,7 +115,10 @@ final class Statements {
     }
   }
 
-  /** The time limit of one statement. It is taken back, because H2 keeps it for the whole connection. */
+  /**
+   * Sets the time limit of one statement, and restores the old one afterwards, because H2 keeps it for the whole
+   * connection.
+   */
   private final class Limit implements AutoCloseable {
     private final Statement statement;
     private final int beforeS;

@@ -12,16 +12,19 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/** Lets the cluster compare a table with what it remembers. The cluster says which rows to count, and it alone decides. */
+/**
+ * Checks whether `tranca_numbers` has lost rows or is a copy. The cluster says which rows to count, and it decides by
+ * comparing the counts with its own records.
+ */
 final class TableCheck {
   /** How long a check waits for each answer of the cluster. */
   private static final Wait ANSWER = Wait.UNINTERRUPTIBLE.atMost(TimeUnit.SECONDS.toNanos(2));
-  /** The counters of one request. */
+  /** The most counters whose largest committed numbers one request reports. */
   private static final int COMMITTED_MAX = 250;
-  /** The cluster hears of a failed check at most this often. */
+  /** The shortest interval between two reports of a failed check. */
   private static final long FAILURE_NS = TimeUnit.SECONDS.toNanos(10);
   private static final int TEXT_BYTES_MAX = 200;
-  /** A check that writes no mark looks for this row instead. */
+  /** The row with the database's id. A check that writes no mark row looks for this row instead. */
   private static final Map<String, Object> ID_ROW = Map.of("counter", "#database", "mark", "#");
 
   enum Result {
@@ -33,14 +36,17 @@ final class TableCheck {
   private final DatabaseServer.Timeline timeline = new DatabaseServer.Timeline();
   private volatile boolean hasPassed;
   private volatile long failedNs = System.nanoTime() - FAILURE_NS;
-  /** The last restore after which the cluster was told the committed numbers. */
+  /** The time of the cluster's last restore for which this client has already sent its committed numbers, or null. */
   private volatile Object restoredMs;
 
   TableCheck(Caller session) {
     this.session = session;
   }
 
-  /** A table in its recorded place opens also without an answer: the settler checks it later. A copy gives `databaseCopied`. */
+  /**
+   * Opens and checks the table, and throws `databaseCopied` for a copy. A table in its recorded place opens even if the
+   * cluster does not answer, and the settler checks it later.
+   */
   NumberTable openTable(Connection connection, Consumer<Exception> onError) throws SQLException {
     NumberTable table = NumberTable.open(connection, (sql, id) -> run(sql, id, "otherServer") == Result.CHECKED);
     try {
@@ -52,7 +58,7 @@ final class TableCheck {
     throw Mistake.originalInUse(table.id);
   }
 
-  /** Takes note of an answer to sequence.inDoubt, and returns whether it asks for a check. */
+  /** Handles an answer to `sequence.inDoubt`, and returns true if the cluster asks for a check. */
   boolean note(Dialect dialect, long database, Map<String, Object> page) {
     Object lastRestoreMs = page.get("restoredMs");
     if (lastRestoreMs != null && !lastRestoreMs.equals(restoredMs)) sendCommitted(database);
@@ -60,23 +66,26 @@ final class TableCheck {
     return Boolean.TRUE.equals(page.get("checkDue")) && !isFinal(dialect);
   }
 
-  /** Lets `tranca doctor` name the error. */
+  /** Reports a failed check to the cluster, so that `tranca doctor` can name the error. */
   void reportFailure(long database, Exception error) {
     if (System.nanoTime() - failedNs < FAILURE_NS) return;
     failedNs = System.nanoTime();
     tell(Map.of("database", database, "failure", cut(DriverErrors.summaryOf(error))));
   }
 
-  /** Lets other clients return these reservations after a failover, if this process has ended by then. */
+  /**
+   * Tells the cluster that these reservations were not committed. Other clients can then return them after a failover
+   * of the database, even if this process has ended.
+   */
   void reportUncommitted(long database, List<Long> ids) {
     if (!ids.isEmpty()) tell(Map.of("database", database, "uncommitted", ids));
   }
 
   /**
-   * After an error of the database or the cluster, nothing was checked.
+   * Runs one check. If it throws, nothing was checked.
    *
-   * @param sql commits each statement
-   * @param start null, except when the table is opened
+   * @param sql a runner that commits each statement
+   * @param start `samePlace` or `otherServer` when the table is being opened, and null otherwise
    */
   Result run(Statements sql, long database, String start) throws SQLException {
     if (isFinal(sql.dialect)) return Result.CHECKED;
@@ -117,12 +126,15 @@ final class TableCheck {
     }
   }
 
-  /** A file does not go back while it is open. */
+  /**
+   * Returns true if no further check is needed: an SQLite file that has passed one cannot lose commits while it is
+   * open.
+   */
   private boolean isFinal(Dialect dialect) {
     return dialect.isFile() && hasPassed;
   }
 
-  /** The cluster is safe without these reports, so nobody waits for the answer. */
+  /** Sends a report without waiting for the answer, because the cluster stays safe if the report is lost. */
   private void tell(Map<String, ?> fields) {
     session.start("sequence.checkTable", fields);
   }
@@ -131,7 +143,10 @@ final class TableCheck {
     return session.await(session.start(operation, fields), ANSWER);
   }
 
-  /** The list ends early if a statement does not see the new mark, as on a lagging replica. */
+  /**
+   * Counts the rows in each span of the task. The list ends early if a statement does not see the new mark row, as on a
+   * lagging replica.
+   */
   private static List<Long> count(Statements sql, Map<String, Object> task, Map<String, Object> mark) throws SQLException {
     List<Long> counts = new ArrayList<>();
     for (Object one : (List<?>) task.get("spans")) {

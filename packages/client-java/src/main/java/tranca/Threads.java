@@ -6,7 +6,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ForkJoinTask;
 import java.util.concurrent.ForkJoinWorkerThread;
 
-/** Threads of this library never keep a program alive. */
+/** Starts the library's threads. They are daemons, so they never keep a program alive. */
 final class Threads {
   private static final Executor LISTENERS = Executors.newCachedThreadPool(work -> daemon("tranca-lost", work));
 
@@ -16,7 +16,10 @@ final class Threads {
     daemon(name, work).start();
   }
 
-  /** Runs a listener of the application. One that waits delays no other, and the application's own pools may be full. */
+  /**
+   * Runs a listener on a pool that grows as needed. So a listener that blocks delays no other, and none depends on the
+   * application's pools.
+   */
   static void runListener(Runnable listener) {
     LISTENERS.execute(listener);
   }

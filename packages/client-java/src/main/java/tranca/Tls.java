@@ -21,8 +21,8 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 
 /**
- * How to meet a cluster with TLS, from the files that `tranca cert` writes. They are read again for each connection, so new
- * certificates need no restart.
+ * Builds the SSLContext for a cluster with TLS, from the files that `tranca cert` writes. The files are read again for
+ * each connection, so new certificates need no restart.
  */
 public final class Tls {
   private static final String PEM_BEGIN = "-----BEGIN PRIVATE KEY-----";
@@ -30,12 +30,17 @@ public final class Tls {
 
   private Tls() {}
 
-  /** Believes members whose certificates come from this authority. The client shows no certificate: give a token. */
+  /**
+   * Returns a context that trusts members with a certificate from this authority. It has no client certificate, so also
+   * set a token.
+   */
   public static SSLContext authority(Path ca) throws IOException, GeneralSecurityException {
     return ReloadingContext.of(List.of(ca), contents -> context(certificates(ca, contents.get(0)), null));
   }
 
-  /** The client also shows its own certificate. The key is PKCS #8 in PEM. */
+  /**
+   * Returns a context that trusts this authority, and presents a client certificate. The key must be PKCS #8 in PEM.
+   */
   public static SSLContext files(Path ca, Path certificate, Path key) throws IOException, GeneralSecurityException {
     return ReloadingContext.of(List.of(ca, certificate, key), contents -> {
       KeyStore own = emptyStore();
@@ -88,7 +93,7 @@ public final class Tls {
       try {
         return KeyFactory.getInstance(algorithm).generatePrivate(new PKCS8EncodedKeySpec(key));
       } catch (InvalidKeySpecException error) {
-        // It is of the other kind.
+        // The key is not of this algorithm, so try the next one.
       }
     }
     throw new InvalidKeySpecException(file + ": expected an EC or RSA key");

@@ -20,14 +20,17 @@ import javax.sql.DataSource;
  * Like any connection, it serves one thread at a time.
  */
 final class TrackedConnection implements InvocationHandler {
-  /** A ROLLBACK returns numbers for this long. The settler gets the rest. */
+  /** The longest time that a ROLLBACK spends returning numbers on its own connection. The settler returns the rest. */
   private static final long RETURN_NS = TimeUnit.MILLISECONDS.toNanos(200);
 
   final Connection connection;
-  /** The application has closed the connection, so the pool may have given it to another user. */
+  /** True once the application has closed the connection, so that the pool may have given it to another user. */
   volatile boolean isReleased;
   private final List<DrawnNumber> drawn = new ArrayList<>();
-  /** How many numbers were drawn before each savepoint. Without ids of transactions, `verify` could take an undone draw for a lost one. */
+  /**
+   * For each savepoint, how many numbers were drawn before it. On an engine without transaction ids, `verify` could
+   * otherwise mistake an undone draw for a lost transaction.
+   */
   private final Map<Object, Integer> savepoints = new IdentityHashMap<>();
   /** True if a statement was made since the last transaction ended. */
   private boolean hasStatements;
@@ -43,7 +46,9 @@ final class TrackedConnection implements InvocationHandler {
     });
   }
 
-  /** Also through the wrappers of a framework. Null: the connection is not tracked. */
+  /**
+   * Returns the tracker of a connection, even through a framework's wrappers. Returns null if the connection has none.
+   */
   static TrackedConnection of(Connection connection) {
     try {
       return connection.isWrapperFor(TrackedConnection.class) ? connection.unwrap(TrackedConnection.class) : null;
@@ -63,12 +68,12 @@ final class TrackedConnection implements InvocationHandler {
     if (argument == TrackedConnection.class) return name.equals("unwrap") ? this : (Object) name.equals("isWrapperFor");
     boolean commits = name.equals("commit") || (name.equals("setAutoCommit") && argument.equals(true));
     boolean ends = commits || name.equals("close") || (name.equals("rollback") && argument == null);
-    // Some drivers commit when they are closed.
+    // Some drivers commit when a connection is closed, so the outcome of its numbers is unknown then.
     boolean mayCommitUnseen = name.equals("close") && !drawn.isEmpty() && !connection.isClosed();
     if (name.equals("close")) isReleased = true;
     if (Statement.class.isAssignableFrom(method.getReturnType())) hasStatements = true;
     try {
-      // A framework also turns autocommit on after the end of a transaction, and that must not fail.
+      // A framework also turns autocommit on after a transaction has ended. A lost lock must not fail that call.
       if (commits) verify(name.equals("commit") || (hasStatements && !connection.getAutoCommit()));
       Object result = forward(connection, proxy, method, args);
       if (commits) confirm();
@@ -82,7 +87,11 @@ final class TrackedConnection implements InvocationHandler {
     }
   }
 
-  /** @param checksLocks also fails inside a lost lock if no number was drawn */
+  /**
+   * Verifies the drawn numbers before a COMMIT, and rolls back and throws if that fails.
+   *
+   * @param checksLocks true to fail inside a lost lock even if no number was drawn
+   */
   private void verify(boolean checksLocks) {
     TrancaException failure = null;
     for (DrawnNumber number : drawn) {
@@ -144,7 +153,10 @@ final class TrackedConnection implements InvocationHandler {
     return type.cast(Proxy.newProxyInstance(TrackedConnection.class.getClassLoader(), new Class<?>[] {type}, handler));
   }
 
-  /** Frameworks keep these objects in maps, so each one equals only itself. */
+  /**
+   * Passes a call of a proxy on to its target. `equals` and `hashCode` use the proxy's identity, because frameworks
+   * keep these objects in maps.
+   */
   static Object forward(Object target, Object proxy, Method method, Object[] args) throws Throwable {
     if (method.getName().equals("equals")) return proxy == args[0];
     if (method.getName().equals("hashCode")) return System.identityHashCode(proxy);

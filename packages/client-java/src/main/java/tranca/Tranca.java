@@ -16,7 +16,7 @@ import javax.net.ssl.SSLContext;
 import javax.sql.DataSource;
 
 /**
- * A session at the cluster. All threads of a program share one; what is held belongs to its owners.
+ * One session at the cluster. All threads of a program share it, and take locks and licenses through its owners.
  *
  * <pre>{@code
  * try (Tranca tranca = Tranca.at("10.0.0.1:5555,10.0.0.2:5555").namespace("production").connect()) {
@@ -43,14 +43,19 @@ public final class Tranca implements AutoCloseable {
     this.namespace = namespace;
   }
 
-  /** @param addresses one or several of `host:port`, with commas between them */
+  /**
+   * Returns a builder for a client of the cluster at these addresses: one or several `host:port`, separated by commas.
+   */
   public static Builder at(String addresses) {
     return new Builder(addresses);
   }
 
-  /** How to connect. Only the namespace must be given. */
+  /** The settings of a client. Only the namespace is required. */
   public static final class Builder {
-    /** A session of a connector looks for the leader until it has found one. */
+    /**
+     * The time limit for opening a connector's session. It is practically endless, because a connector never stops
+     * searching.
+     */
     private static final long ENDLESS_MS = TimeUnit.DAYS.toMillis(36_500);
 
     private final Set<String> addresses = new LinkedHashSet<>();
@@ -61,7 +66,7 @@ public final class Tranca implements AutoCloseable {
     private String token;
     private Boolean standby;
     private String emergencyGateway;
-    /** Null: the program has not set it. */
+    /** The option `failFast`, or null if the program has not set it. */
     private Boolean failsFast;
     private Consumer<SessionLostException> onLost;
 
@@ -78,27 +83,29 @@ public final class Tranca implements AutoCloseable {
       terms.put("codesMax", 20);
     }
 
-    /** The names of locks, sequences and codes are apart in each namespace. */
+    /** Sets the namespace. Each namespace has separate locks, sequences and codes. */
     public Builder namespace(String namespace) {
       return set("namespace", namespace);
     }
 
-    /** What administrators see as the client. Default: the machine and the process. */
+    /** Sets the client name that administrators see. Default: the host name and the process id. */
     public Builder client(String client) {
       return set("client", client);
     }
 
-    /** `production` (the default), `homologation` or `development`. */
+    /** Sets the kind of installation: `production` (the default), `homologation` or `development`. */
     public Builder installation(String installation) {
       return set("installation", installation);
     }
 
-    /** How long the session lives without a sign of life: 2 s to 10 minutes. Default: 30 s. */
+    /**
+     * Sets how long the cluster keeps the session without hearing from the client: 2 s to 10 minutes. Default: 30 s.
+     */
     public Builder timeToLive(Duration ttl) {
       return set("ttlMs", ttl.toMillis());
     }
 
-    /** How long the locks of this session stay closed if it is lost. Default: not at all. */
+    /** Sets how long this session's locks stay unavailable to others after the session is lost. Default: zero. */
     public Builder lockDelay(Duration delay) {
       return set("lockDelayMs", delay.toMillis());
     }
@@ -111,7 +118,7 @@ public final class Tranca implements AutoCloseable {
       return set("codesMax", codes);
     }
 
-    /** How long `connect`, `watch` and each call of a connector may wait for a leader. Default: 30 s. */
+    /** Sets how long `connect`, `watch` and each call of a connector may wait for a leader. Default: 30 s. */
     public Builder patience(Duration patience) {
       this.patience = patience;
       return this;
@@ -128,43 +135,52 @@ public final class Tranca implements AutoCloseable {
       return this;
     }
 
-    /** For a cluster with TLS: see {@link Tls}. */
+    /** Turns TLS on. {@link Tls} builds the context from certificate files. */
     public Builder tls(SSLContext tls) {
       this.tls = tls;
       return this;
     }
 
-    /** The name in the certificates of the members, if it is not the address. */
+    /** Sets the name that the members' certificates must have. Default: the host of each address. */
     public Builder serverName(String serverName) {
       this.serverName = serverName;
       return this;
     }
 
-    /** It never leaves this machine without TLS. */
+    /** Sets the access token. Without TLS, the client sends it only to this machine. */
     public Builder token(String token) {
       this.token = token;
       return this;
     }
 
-    /** A connection to each other member stays open, so that the next leader is there at once. Default: with TLS. */
+    /**
+     * With true, the client keeps a connection to each other member, so that it finds the next leader sooner. Default:
+     * true with TLS.
+     */
     public Builder standby(boolean standby) {
       this.standby = standby;
       return this;
     }
 
-    /** Called by a thread of its own when a session is lost: end the work that rests on its locks. */
+    /**
+     * Sets a listener for the loss of a session. It runs on a thread of the library, and should stop all work that
+     * relies on the session's locks.
+     */
     public Builder onLost(Consumer<SessionLostException> onLost) {
       this.onLost = onLost;
       return this;
     }
 
-    /** The URL of a gateway that grants a {@link Connector} licenses while no member answers: see docs/emergency.md. */
+    /**
+     * Sets the URL of a gateway that grants licenses to a {@link Connector} while no member answers: see
+     * docs/emergency.md.
+     */
     public Builder emergencyGateway(String url) {
       this.emergencyGateway = url;
       return this;
     }
 
-    /** Does not wait for the cluster, and opens a new session whenever one is lost. */
+    /** Returns a connector without waiting for the cluster. It opens a new session whenever one is lost. */
     public Connector connector() {
       DialOptions dialing = dialing();
       GatewayEndpoint endpoint = emergencyGateway == null ? null : new GatewayEndpoint(emergencyGateway, dialing);
@@ -177,7 +193,7 @@ public final class Tranca implements AutoCloseable {
       return new Connector(sessions, namespace, gateway, session -> new Tranca(session, dialing, namespace, limit));
     }
 
-    /** Waits until a leader has opened the session. UnreachableException: none was found in time. */
+    /** Opens one session, and waits until it is open. Throws UnreachableException if no leader is found in time. */
     public Tranca connect() {
       if (emergencyGateway != null) throw new IllegalArgumentException("emergencyGateway: it needs connector(), not connect()");
       if (Boolean.TRUE.equals(failsFast)) throw new IllegalArgumentException("failFast: it needs connector(), not connect()");
@@ -199,7 +215,10 @@ public final class Tranca implements AutoCloseable {
       return dialing;
     }
 
-    /** Later changes of this builder do not reach it. */
+    /**
+     * Returns a function that starts sessions. It copies the settings, so later changes of this builder do not affect
+     * it.
+     */
     private Function<LostSession, Session> opener(DialOptions dialing, long patienceMs) {
       boolean wantsStandbys = standby == null ? tls != null : standby;
       Map<String, Object> fixed = new HashMap<>(terms);
@@ -221,25 +240,30 @@ public final class Tranca implements AutoCloseable {
     }
   }
 
-  /** A user or thread: locks, numbers and licenses are taken through it. */
+  /** Returns the owner with this name, such as a user or a thread. Locks, numbers and licenses are taken through it. */
   public Owner owner(String name) {
     return new Owner(session, null, name);
   }
 
-  /** A lock that is held for a time, also beyond this session. The object alone takes nothing. */
+  /**
+   * Returns a lock that is held for a time, even after this session ends. This call sends nothing:
+   * {@link LockLease#acquire} takes the lock.
+   */
   public LockLease lockLease(String... names) {
     return new LockLease(session, namespace, names);
   }
 
-  /** A lock as a {@link java.util.concurrent.locks.Lock}: one thread of all programs holds it. */
+  /**
+   * Returns a cluster-wide {@link java.util.concurrent.locks.Lock}. Only one thread of all programs holds it at a time.
+   */
   public Mutex mutex(String name) {
     return new Mutex(session, mutexes, name);
   }
 
   /**
-   * Gapless numbers that commit together with the rows of a database. Call it once for each database. It creates the table
-   * `tranca_numbers` there, and settles the numbers of lost processes while this session lives. What delays that is logged to
-   * the System.Logger `tranca`.
+   * Returns gapless numbers that commit together with the rows of a database. Call it once for each database. It
+   * creates the table `tranca_numbers` there, and settles the numbers of lost processes while this session lives.
+   * Errors that delay the settling go to the System.Logger `tranca`.
    *
    * @param source the pool. The background work takes at most one of its connections.
    * @throws TrancaException `databaseCopied` if the table comes from another database
@@ -252,25 +276,32 @@ public final class Tranca implements AutoCloseable {
     System.getLogger("tranca").log(System.Logger.Level.INFO, "a number is settled later: " + error);
   }
 
-  /** @param onError hears why a number could not be settled yet. It is tried again, so this is for the log. */
+  /**
+   * Returns the gapless numbers of a database, with a listener for errors of the background work.
+   *
+   * @param onError gets each error that delays the settling of a number. The library retries, so only log it.
+   */
   public Numbers numbers(DataSource source, Consumer<Exception> onError) throws SQLException {
     return new Numbers(session, source, onError);
   }
 
   /**
-   * Any command or read of docs/protocol.md, with its fields as they are called there: numbers, text, lists and maps.
-   * Gives the fields of the result; whole numbers are Longs. The namespace is that of the session, if no other is named.
+   * Sends any command or read of docs/protocol.md, and returns the fields of its result. Values are numbers, texts,
+   * lists and maps, and whole numbers come back as Long. The namespace defaults to that of the session.
    */
   public Map<String, Object> request(String operation, Map<String, ?> fields) {
     return session.request(operation, fields);
   }
 
-  /** All events of the namespace after this call, of these kinds (none: all), with names that begin with `prefix`. */
+  /**
+   * Watches the namespace's events from now on, for names that begin with `prefix`. Without `kinds`, it reports all
+   * kinds.
+   */
   public Watch watch(String prefix, String... kinds) {
     return watchFrom(null, prefix, kinds);
   }
 
-  /** Events from a revision on: another watch goes on with {@link Watch#revision()} + 1. */
+  /** Watches events from a given revision on. To continue an earlier watch, pass its {@link Watch#revision()} + 1. */
   public Watch watchFrom(Long revision, String prefix, String... kinds) {
     Map<String, Object> filters = new HashMap<>();
     filters.put("namespace", namespace);
@@ -279,12 +310,12 @@ public final class Tranca implements AutoCloseable {
     return new Watch(session, dialing, filters, revision, patience.toMillis());
   }
 
-  /** The number of the session at the cluster. */
+  /** Returns the cluster's number for this session. */
   public long session() {
     return session.number();
   }
 
-  /** For how long everything that is held is guaranteed if nothing more is heard of the cluster. */
+  /** Returns how long the session and its grants are guaranteed if the cluster sends nothing more. */
   public Duration remaining() {
     return Duration.ofNanos(session.remainingNs());
   }

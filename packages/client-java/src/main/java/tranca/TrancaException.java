@@ -10,7 +10,10 @@ public class TrancaException extends RuntimeException {
     this.code = code;
   }
 
-  /** The word of the protocol for it, which stays the same: `held`, `sessionLost`, `unreachable`, `closed`. */
+  /**
+   * Returns the error's code, such as `held`, `sessionLost`, `unreachable` or `closed`. Unlike messages, codes never
+   * change.
+   */
   public String code() {
     return code;
   }

@@ -8,9 +8,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** What gives back the fruit of a request whose caller has gone: the grant crossed the cancelation. */
+/**
+ * Builds the requests that give back a grant whose caller has stopped waiting. The cluster may grant a request before
+ * its cancellation arrives.
+ */
 final class Undo {
-  /** These give something back, or keep the session alive. A full table must not refuse them. */
+  /**
+   * The operations that give something back or keep the session alive. They are accepted even when the table of
+   * requests is full.
+   */
   static final Set<String> ALWAYS_FIT = Set.of(
       "code.release",
       "code.releaseAll",
@@ -28,13 +34,16 @@ final class Undo {
       "session.close",
       "session.get");
 
-  /** {@link #of} takes these back. */
+  /** The operations whose grants {@link #of} can give back. */
   private static final Set<String> GRANTS = Set.of(
       "license.borrow", "license.checkout", "license.lease", "lock.acquire", "semaphore.acquire", "sequence.reserve");
 
   private Undo() {}
 
-  /** Whether an error would hide an effect that nothing takes back, so that the caller must wait for the answer. */
+  /**
+   * Returns true if the request's effect cannot be undone. Its caller must wait for the answer, because an error would
+   * hide that effect.
+   */
   static boolean isFinal(Pending pending) {
     if (!pending.operation.isCommand) return false;
     if (!pending.operation.name.equals("bundle")) return !GRANTS.contains(pending.operation.name);
@@ -42,7 +51,10 @@ final class Undo {
     return parts.stream().anyMatch(part -> "sequence.next".equals(Fields.of(part).get("op")));
   }
 
-  /** Nothing that the caller may also hold by an earlier request is given back. */
+  /**
+   * Returns the requests that undo a result. They never release anything that the owner may also hold from an earlier
+   * request.
+   */
   static List<Pending> of(String operation, Map<String, Object> fields, Map<String, Object> result) {
     Map<String, Object> undo = new HashMap<>();
     undo.put("owner", fields.get("owner"));
@@ -98,7 +110,7 @@ final class Undo {
     return undone;
   }
 
-  /** Whether the request may stay in a queue of the cluster, so that leaving it needs a word. */
+  /** Returns true if the request may wait in a queue of the cluster, so that abandoning it needs a `request.cancel`. */
   static boolean mayWait(Pending pending) {
     boolean hasQueue = List.of("lock.acquire", "semaphore.acquire", "license.checkout").contains(pending.operation.name);
     Object waitMs = pending.fields.get("waitMs");

@@ -2,10 +2,10 @@ package tranca;
 
 import java.util.Map;
 
-/** No leader was found in time. The message has the answer of each address. */
+/** Thrown if no leader was found in time. The message has the last answer of each address. */
 public final class UnreachableException extends TrancaException {
   private static final long serialVersionUID = 1;
-  /** The maps of java.util are serializable. */
+  /** The last answer of each address. It is serializable, because it is a map of java.util. */
   @SuppressWarnings("serial")
   private final Map<String, String> addresses;
 
@@ -14,7 +14,7 @@ public final class UnreachableException extends TrancaException {
     this.addresses = addresses;
   }
 
-  /** What each address answered last. */
+  /** Returns the last answer or error of each address. */
   public Map<String, String> addresses() {
     return addresses;
   }

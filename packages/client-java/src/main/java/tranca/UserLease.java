@@ -84,7 +84,7 @@ public final class UserLease {
     grant = ask("lock.leaseAcquire", Map.of("durationMs", LockLease.msOf(duration)));
   }
 
-  /** As {@link #acquire}, but returns false if somebody else has one of the names. */
+  /** Takes the lease as {@link #acquire} does, but returns false if another holder has one of the names. */
   public boolean tryAcquire(Duration duration) {
     try {
       acquire(duration);
@@ -105,13 +105,14 @@ public final class UserLease {
     grant = ask("lock.leaseAcquire", Map.of("durationMs", durationMs, "renewOnly", true));
   }
 
-  /** As {@link #takeOver(Duration, String)}, without a reason. */
+  /** Takes the lease from another user as {@link #takeOver(Duration, String)} does, without recording a reason. */
   public void takeOver(Duration duration) {
     takeOver(duration, "");
   }
 
   /**
-   * As {@link #acquire}, even if another user of the application has the lease. The cluster's history names both users, and `reason`.
+   * Takes the lease as {@link #acquire} does, even if another user of the application has it. The cluster's history
+   * records both users and `reason`.
    *
    * @throws RefusedException `held` while a save runs (`isSaving` in the detail), or if anything else holds a name
    */

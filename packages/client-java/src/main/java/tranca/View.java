@@ -4,7 +4,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
-/** The cluster as the node of one connection has described it last. One thread at a time uses it. */
+/**
+ * The state of the cluster, as the member of one connection has last described it. Only one thread at a time uses it.
+ */
 final class View {
   final Object cluster;
   final Long node;
@@ -15,7 +17,7 @@ final class View {
   final boolean isVirtual;
   List<?> members;
   private final Object incarnation;
-  /** The leader and its term; each may be null. */
+  /** The id of the leader that this member names, and its Raft term. Each is null if the member has not named one. */
   private Long leader;
   private Long term;
 
@@ -46,14 +48,14 @@ final class View {
   }
 
   /**
-   * Positive: this node names the later leader. 0 also where nothing can be said: a node that knows no leader names no term,
-   * and a restore begins another history of terms.
+   * Returns a positive number if this view has the later Raft term, and a negative one if it has the earlier. Returns 0
+   * if the terms are equal, if one is unknown, or if a restore lies between them.
    */
   int compareTerms(View other) {
     return term == null || other.term == null || !Objects.equals(incarnation, other.incarnation) ? 0 : term.compareTo(other.term);
   }
 
-  /** A majority has elected another leader than the node of `current`, which can commit nothing any more. */
+  /** Returns true if this view shows that a later election has deposed the member of `current`. */
   boolean replaces(View current) {
     return compareTerms(current) > 0 && !Objects.equals(leader, current.node);
   }

@@ -10,7 +10,7 @@ import java.util.concurrent.TimeoutException;
 
 /** How a caller waits for an answer: whether an interrupt ends the wait, and how long it may last. */
 final class Wait {
-  /** The code of the error when the time is over. */
+  /** The code of the error that a caller gets when its wait times out. */
   static final String OVER = "deadline";
   static final Wait INTERRUPTIBLE = new Wait(true, Long.MAX_VALUE);
   static final Wait UNINTERRUPTIBLE = new Wait(false, Long.MAX_VALUE);
@@ -35,7 +35,7 @@ final class Wait {
     if (answer.isDone()) return answer.get();
     long startedNs = System.nanoTime();
     CountDownLatch done = new CountDownLatch(1);
-    // Completing `left` takes the latch off the answer, so that repeated waits for one answer leave nothing behind.
+    // Completing `left` unregisters the latch from the answer, so repeated waits for one answer leak no callbacks.
     CompletableFuture<T> left = new CompletableFuture<>();
     CompletableFuture.anyOf(answer, left).whenComplete((result, error) -> done.countDown());
     boolean wasInterrupted = false;
@@ -57,7 +57,10 @@ final class Wait {
     }
   }
 
-  /** Lets a ForkJoinPool start a spare worker meanwhile, because the holder of an awaited lock may need that pool. */
+  /**
+   * Waits for the latch, and lets a ForkJoinPool start a spare worker meanwhile. The holder of an awaited lock may need
+   * that pool.
+   */
   private static void block(CountDownLatch done, long limitNs) throws InterruptedException {
     ForkJoinPool.ManagedBlocker blocker = new ForkJoinPool.ManagedBlocker() {
       @Override

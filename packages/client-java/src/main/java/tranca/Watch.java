@@ -21,18 +21,22 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * Events of the cluster, each once and in order, over broken connections and changes of the leader. It has its own connection and
- * thread, so it follows the cluster also while nobody reads. One thread reads it; another one may close it.
+ * The events of the cluster, each once and in order, across broken connections and changes of the leader. A watch has a
+ * separate connection and thread, so it follows the cluster even while nobody reads. One thread may read it, and any
+ * thread may close it.
  *
- * <p>An event has the fields of docs/protocol.md: `revision`, `kind`, `name`, `session`, `owner`, `token`, `value`, `reason`.
- * RefusedException `compacted`: events were missed that are no longer kept; `futureRevision`: they are of another cluster.
+ * <p>An event has the fields of docs/protocol.md: `revision`, `kind`, `name`, `session`, `owner`, `token`, `value` and
+ * `reason`. The refusal `compacted` means that the cluster no longer keeps some missed events. `futureRevision` means
+ * that the cluster has not reached the requested revision.
  */
 public final class Watch implements Iterator<Map<String, Object>>, Iterable<Map<String, Object>>, AutoCloseable {
   private static final long SILENCE_PING_MS = 10_000;
   private static final long SILENCE_AFTER_PING_MS = 2_000;
   private static final long LOOK_MS = 500;
   private static final long ID = 1;
-  /** Beyond so many that nobody has read, the cluster waits. */
+  /**
+   * The most unread events that the watch buffers. It then stops reading from the cluster until the program catches up.
+   */
   private static final int UNREAD_MAX = 1_000;
   private static final Set<String> FINAL = Set.of("compacted", "futureRevision", "denied", "malformed");
   private static final List<Object> BROKEN = List.of();
@@ -45,16 +49,16 @@ public final class Watch implements Iterator<Map<String, Object>>, Iterable<Map<
   private final CompletableFuture<Void> started = new CompletableFuture<>();
   private volatile Line line;
   private volatile boolean isClosed;
-  /** How many leaders in a row have not started the watch. */
+  /** The number of connections in a row on which the watch did not start. */
   private int failures;
 
   /** Guards the fields below. */
   private final ReentrantLock guard = new ReentrantLock();
   private final Condition changed = guard.newCondition();
   private final Queue<Map<String, Object>> events = new ArrayDeque<>();
-  /** How far the cluster has looked; null: it has not said yet. */
+  /** The revision up to which the cluster has sent all matching events. Null until the cluster has named one. */
   private Long seen;
-  /** Why no more events come. The reader gets it after the last one. */
+  /** The error that has ended the watch, or null. The reader gets it after the last buffered event. */
   private RuntimeException failure;
 
   /** Waits until a leader has started the watch. */
@@ -79,7 +83,10 @@ public final class Watch implements Iterator<Map<String, Object>>, Iterable<Map<
     }
   }
 
-  /** Up to this revision every event was read. It moves on also while the filter lets nothing through. */
+  /**
+   * Returns the revision up to which the program has read every event. It advances even while no event matches the
+   * filter.
+   */
   public Long revision() {
     guard.lock();
     try {
@@ -94,7 +101,7 @@ public final class Watch implements Iterator<Map<String, Object>>, Iterable<Map<
     return this;
   }
 
-  /** Waits for an event. False: the watch was closed. An interrupt closes it. */
+  /** Waits for the next event, and returns false if the watch is closed. An interrupt closes the watch. */
   @Override
   public boolean hasNext() {
     guard.lock();
@@ -156,7 +163,7 @@ public final class Watch implements Iterator<Map<String, Object>>, Iterable<Map<
     }
   }
 
-  /** Null: the watch was closed. */
+  /** Searches for the leader, and returns its connection. Returns null if the watch is closed first. */
   private Line findLeader() throws InterruptedException {
     BlockingQueue<Line> found = new ArrayBlockingQueue<>(1);
     AtomicReference<Map<String, Object>> revoked = new AtomicReference<>();
@@ -173,11 +180,11 @@ public final class Watch implements Iterator<Map<String, Object>>, Iterable<Map<
     } finally {
       search.stop();
     }
-    // It may have come in the moment in which the watch was closed.
+    // A leader may have been found just as the watch was closed. Return its connection, so that the caller closes it.
     return leader != null ? leader : found.poll();
   }
 
-  /** Returns when the connection is of no use any more. */
+  /** Starts the watch at this leader, and receives its events until the connection fails or the watch is closed. */
   private void follow(Line leader) throws InterruptedException {
     line = leader;
     try {
@@ -207,20 +214,21 @@ public final class Watch implements Iterator<Map<String, Object>>, Iterable<Map<
     leader.start(new Line.Receiver() {
       @Override
       public void onMessage(Line from, List<?> message) throws InterruptedException {
-        // Nobody reads it any more after the watch has left this connection.
+        // Wait for room in the queue, but only while the watch still uses this connection.
         while (line == from && !messages.offer(message, LOOK_MS, TimeUnit.MILLISECONDS)) continue;
       }
 
       @Override
       public void onBroken(Line from) {
-        // What has come is still read; the end is noticed by its silence if there is no room for it.
+        // Queue the break behind the messages that have arrived. If the queue is full, the watch notices the silence
+        // instead.
         messages.offer(BROKEN);
       }
     });
     return messages;
   }
 
-  /** False: the connection is of no use any more. */
+  /** Handles one message from the leader. Returns false if the watch needs a new connection. */
   private boolean hear(List<?> message) throws InterruptedException {
     Object tag = message.get(0);
     if (tag.equals(Line.PING)) {
