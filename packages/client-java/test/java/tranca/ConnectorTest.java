@@ -14,6 +14,7 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.LocalDate;
 import java.util.Arrays;
 import java.util.List;
@@ -51,6 +52,25 @@ public final class ConnectorTest {
       assertFalse(seat.release());
       assertEquals("unknownFeature", codeOf(() -> tranca.seat("no such feature", ana).acquire(HOUR)));
       assertThrows(RefusedException.class, () -> seat.acquire(Duration.ofDays(8)));
+    }
+  }
+
+  @Test
+  public void aSeatThatTheLicenseNoLongerCoversNamesTheCauseAndItsLatestEnd() {
+    TemporaryMember member = new TemporaryMember();
+    try {
+      member.set("products", Map.of(4010, 2));
+      try (Connector tranca = Tranca.at(member.address).namespace("seats").connector()) {
+        Seat ana = tranca.seat(4010, Map.of("user", "ana", "group", "sales"));
+        ana.acquire(HOUR);
+        tranca.seat(4010, Map.of("user", "bia", "group", "sales")).acquire(HOUR);
+        member.set("products", Map.of(4010, 1));
+        Seat.Grant limited = ana.acquire(Duration.ofDays(7));
+        assertEquals("exhausted", limited.limitedBy());
+        assertEquals(24 * 60, Duration.between(Instant.now(), limited.latestEnd()).toMinutes(), 5);
+      }
+    } finally {
+      member.close();
     }
   }
 
