@@ -8,11 +8,13 @@ import static org.junit.Assert.assertTrue;
 import com.sun.net.httpserver.HttpServer;
 import java.io.DataInputStream;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.LocalDate;
 import java.util.Arrays;
 import java.util.List;
@@ -50,6 +52,25 @@ public final class ConnectorTest {
       assertFalse(seat.release());
       assertEquals("unknownFeature", codeOf(() -> tranca.seat("no such feature", ana).acquire(HOUR)));
       assertThrows(RefusedException.class, () -> seat.acquire(Duration.ofDays(8)));
+    }
+  }
+
+  @Test
+  public void aSeatThatTheLicenseNoLongerCoversNamesTheCauseAndItsLatestEnd() {
+    TemporaryMember member = new TemporaryMember();
+    try {
+      member.set("products", Map.of(4010, 2));
+      try (Connector tranca = Tranca.at(member.address).namespace("seats").connector()) {
+        Seat ana = tranca.seat(4010, Map.of("user", "ana", "group", "sales"));
+        ana.acquire(HOUR);
+        tranca.seat(4010, Map.of("user", "bia", "group", "sales")).acquire(HOUR);
+        member.set("products", Map.of(4010, 1));
+        Seat.Grant limited = ana.acquire(Duration.ofDays(7));
+        assertEquals("exhausted", limited.limitedBy());
+        assertEquals(24 * 60, Duration.between(Instant.now(), limited.latestEnd()).toMinutes(), 5);
+      }
+    } finally {
+      member.close();
     }
   }
 
@@ -134,6 +155,19 @@ public final class ConnectorTest {
   }
 
   @Test
+  public void aCallThatWaitsForALockDoesNotWakeUp() throws Exception {
+    try (Connector fast = ClientTest.at(ADDRESS).connector(); Lock held = fast.owner("ana").lock("asleep")) {
+      Owner bia = fast.owner("bia");
+      assertEquals("held", codeOf(() -> bia.lock(Duration.ZERO, "asleep")));
+      long before = countWaitsOfThisThread();
+      assertEquals("timeout", codeOf(() -> bia.lock(Duration.ofNanos(5 * OutageDetector.PROBE_NS), "asleep")));
+      long waits = countWaitsOfThisThread() - before;
+      // One wait is for the answer. The thread may also wait briefly for the inbox.
+      assertTrue(waits + " waits", waits <= 3);
+    }
+  }
+
+  @Test
   public void anOutageDoesNotEndTheRequestForTheDurationOfALease() {
     Map<String, Object> to = Map.of("session", 1, "key", new byte[16], "request", new byte[16]);
     Pending lease = new Pending("lock.lease", Map.of("owner", "lease", "names", List.of("a"), "durationMs", HOUR.toMillis()));
@@ -202,6 +236,10 @@ public final class ConnectorTest {
       }
       ((Sessions) tranca.owner("ana").session).current().discard();
     }
+  }
+
+  private static long countWaitsOfThisThread() {
+    return ManagementFactory.getThreadMXBean().getThreadInfo(Thread.currentThread().getId()).getWaitedCount();
   }
 
   private static void signalMember(String signal) throws Exception {
