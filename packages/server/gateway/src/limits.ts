@@ -12,6 +12,14 @@ export const limits = {
    * limit stays below 30 s, after which many proxies give up.
    */
   lastWordMs: 4_000,
+  /** How long the gateway keeps waiting for a command after a 202, so that the repeated request can join that wait. */
+  waitIdleMs: 5_000,
+  /** The longest time for which the gateway waits for one command. The program's next attempt then sends it again. */
+  waitMaxMs: 24 * 3_600_000,
+  /** The greatest age at which one renewal of a session still counts for all its waiting requests. */
+  renewalSharedMs: 3_000,
+  /** The limit on reserved numbers in the header `Tranca-Confirm`. */
+  confirmationsMax: 8,
   /** The interval at which `GET /v1/requests/{request}` polls the cluster for the state of a waiting command. */
   lookAgainMs: 250,
   /**

@@ -17,7 +17,9 @@ import { addressOf } from './audit-trail.ts'
 import { currentTransport } from './current-transport.ts'
 import { Marks } from './marks.ts'
 import { Releases } from './releases.ts'
+import { Renewals } from './renewals.ts'
 import { defaultNamespace, type Rights, RightsReader, unlimited } from './rights.ts'
+import { Waits } from './waits.ts'
 
 /** The addresses and TLS settings with which the gateway connects to the cluster's nodes. */
 export interface Cluster {
@@ -46,6 +48,8 @@ export class Caller {
   readonly admin: Admin
   readonly releases: Releases
   readonly marks: Marks
+  readonly renewals: Renewals
+  readonly waits = new Waits()
   /**
    * The number of this caller's requests that are waiting for a response. `streams` counts the caller's open event
    * streams.
@@ -127,6 +131,7 @@ export class Caller {
       },
     })
     this.marks = new Marks(this.admin)
+    this.renewals = new Renewals(this.admin)
     this.releases = new Releases(this.admin)
     this.#rights = new RightsReader(this.admin, nodes)
   }

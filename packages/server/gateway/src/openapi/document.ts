@@ -74,7 +74,7 @@ export function openApi(): Json {
 const INTRODUCTION = `A session and a key for each command are all that a program keeps.
 
 - **Exactly once:** after a time-out or a 502, 503 or 504, send the same request again with the same \`Idempotency-Key\`. It gets the first answer. A new attempt gets a new key.
-- **Time:** each answer has \`Tranca-Safe-Ms\`. Counted from the moment when the request was sent, the program may rely on what it holds for this time.
+- **Time:** each answer has \`Tranca-Safe-Ms\`. Counted from the moment when the request was sent, the program may rely on what it holds for this time. A read with \`Prefer: no-renewal\` does not renew the session, and has no such header.
 - **Old data:** send the last \`Tranca-Mark\` that the program got with each request, also with those of a new session. So the cluster notices if it was set back.
 - **Waiting:** a request is held open for up to 25 s. Then the answer is 202, and \`GET /v1/requests/{request}\` continues to wait.`
 
@@ -102,6 +102,14 @@ const parameters = {
       'User or thread of the program, for example `maria@4711`. Without it, each request for a lock is a holder of its own, and only its `token` releases the lock.',
     schema: { type: 'string', default: 'main' },
   },
+  Confirm: {
+    name: 'Tranca-Confirm',
+    in: 'header',
+    required: false,
+    description:
+      'Up to 8 reservations, with commas between them. They are confirmed just before the command, which saves their requests.',
+    schema: { type: 'string' },
+  },
 }
 
 const headers = {
@@ -116,6 +124,11 @@ const headers = {
   },
   'Tranca-Replayed': {
     description: '`true`: this is the first answer to an earlier request with the same key.',
+    schema: { type: 'string' },
+  },
+  'Tranca-Confirmed': {
+    description:
+      '`true`: all numbers of `Tranca-Confirm` are confirmed. Without it, confirm each one yourself.',
     schema: { type: 'string' },
   },
   'Tranca-Token': {
@@ -169,7 +182,12 @@ function commandOf({ path, op, reads }: Route, operationId: string): Json {
   const { owner: _owner, ...asJson } = toJson(example) as Record<string, unknown>
   const shown = reads?.example ?? (inPath.length > 0 || reads !== undefined ? undefined : asJson)
   const body = listedFields(op, others).filter(({ name }) => name !== 'owner')
-  const refs = ['Key', 'Session', ...(hasOwner ? ['Owner'] : [])]
+  const refs = [
+    'Key',
+    'Session',
+    ...(hasOwner ? ['Owner'] : []),
+    ...(op === 'lock.release' ? ['Confirm'] : []),
+  ]
   return {
     operationId,
     ...summaryOf(doc),

@@ -8,8 +8,8 @@ import { awaitStart } from './events.ts'
 import { withoutNulls } from './fields.ts'
 import { causeOf, findLost, type Holder, type Holding, isTaking, readHolding } from './holding.ts'
 import { ownerOf, setSessionHeaders, wholeOf } from './run-command.ts'
-import { holdMsOf, mustHaveSession, namespaceOf, newKey, stayAlive } from './session.ts'
-import { renew } from './sessions.ts'
+import { holdMsOf, mustHaveSession, namespaceOf, newKey, stayAlive, wantsRenewal } from './session.ts'
+import { mustBeOpen, renewForRead } from './sessions.ts'
 
 /**
  * Handles `POST /v1/holdings/check`, which reports the entries of a program's list (locks, licenses, numbers and so on)
@@ -25,8 +25,10 @@ export async function checkHoldings(
   const { holdings, waitMs } = await readCheck(exchange)
   if (emergency?.isActive) throw new HttpError(503, 'noLeader', 'no leader answers')
   const isOver = exchange.endOrAfter(Math.min(waitMs, holdMsOf(exchange)))
-  await renew(exchange, caller, session)
-  const namespace = await namespaceOf(exchange, caller, session)
+  const [, namespace] = await Promise.all([
+    renewForRead(exchange, caller, session),
+    namespaceOf(exchange, caller, session),
+  ])
   const holder: Holder = { admin: caller.admin, namespace, session: session.session }
   for (const [index, holding] of holdings.entries()) {
     if (emergency === undefined || holding.kind !== 'license') continue
@@ -36,7 +38,7 @@ export async function checkHoldings(
     const answer = await emergency.answer({ caller, session, request: newKey(), command })
     if ('command' in answer) holdings[index] = { ...holding, grant: Number(answer.command.grant) }
   }
-  const heard = stayAlive(exchange, caller, session)
+  const heard = wantsRenewal(exchange) ? stayAlive(exchange, caller, session) : undefined
   const releases = waitMs > 0 ? await followReleases(exchange, caller, holder, holdings.length) : undefined
   let lost = await findLost(holder, holdings)
   if (lost.length === 0 && releases !== undefined) {
@@ -44,10 +46,9 @@ export async function checkHoldings(
     if (exchange.isGone) return
     lost = await findLost(holder, holdings)
   }
-  // If something was lost, or an event ended the wait, the whole session may have ended. Renew the session to find out:
-  // for an ended session, the renewal is refused and the response is 410.
-  if (lost.length > 0 || releases?.signal.aborted) await renew(exchange, caller, session)
-  setSessionHeaders(exchange, caller, session, { heard })
+  // If something was lost, or an event ended the wait, the whole session may have ended. The response is then 410.
+  if (lost.length > 0 || releases?.signal.aborted) await mustBeOpen(caller, session)
+  if (heard !== undefined) setSessionHeaders(exchange, caller, session, { heard })
   const takings = releases?.takings ?? []
   exchange.send(200, { lost: lost.map((index) => ({ index, ...causeOf(holdings[index]!, takings) })) })
 }

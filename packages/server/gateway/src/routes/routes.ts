@@ -16,7 +16,7 @@ import { writeReservation } from './reservation.ts'
 import type { Parameters, Router } from './router.ts'
 import { runCommand } from './run-command.ts'
 import { namespaceOf, sessionOf } from './session.ts'
-import { addSessionRoutes, renew } from './sessions.ts'
+import { addSessionRoutes, renewForRead } from './sessions.ts'
 import { withHttpFieldNames } from './written.ts'
 
 interface Parts {
@@ -52,13 +52,13 @@ export function addRoutes(router: Router, { callers, signIns, emergency }: Parts
     await counted(caller, () => checkHoldings(exchange, caller, emergency))
   })
   /**
-   * Authenticates a request and returns its caller. If the request names a session, the session is renewed, whatever
-   * the request asks for.
+   * Authenticates a request and returns its caller. If the request names a session, the session is renewed, unless
+   * the request prefers no renewal.
    */
   const asker = async (exchange: Exchange): Promise<Caller> => {
     const caller = await callers.of(exchange)
     const session = sessionOf(exchange)
-    if (session !== undefined) await renew(exchange, caller, session)
+    if (session !== undefined) await renewForRead(exchange, caller, session)
     return caller
   }
   router.add('GET', '/v1/events', 'namespace', async (exchange) =>
@@ -103,7 +103,7 @@ async function askOperation(
     caller
       .send(op, exchange, (admin) => admin.request(request, { signal: exchange.signal, ...patience }))
       .catch(withHttpFieldNames(reads?.words)),
-    session && renew(exchange, caller, session),
+    session && renewForRead(exchange, caller, session),
   ])
   const isDoubts = op === 'sequence.inDoubt'
   exchange.send(200, toJson(isDoubts ? withReservations(answer as ResultOf<'sequence.inDoubt'>) : answer))

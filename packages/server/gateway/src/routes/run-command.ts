@@ -1,11 +1,4 @@
-import {
-  AbortedError,
-  type CallOptions,
-  isTrancaError,
-  RefusedError,
-  type RequestOf,
-  TrancaError,
-} from '@tranca/client'
+import { type CallOptions, isTrancaError, RefusedError, type RequestOf, TrancaError } from '@tranca/client'
 import {
   DEFAULT_NAMESPACE,
   namespacesInsteadOfDefault,
@@ -20,12 +13,13 @@ import type { Caller } from '../callers/caller.ts'
 import type { Emergency } from '../emergency/emergency.ts'
 import { limits } from '../limits.ts'
 import type { CommandRoute } from './commands.ts'
+import { confirmAll, readConfirmations } from './confirmations.ts'
 import { withDefaults } from './defaults.ts'
 import { fromJson, Text, toJson } from './fields.ts'
+import { StillWaiting, waitInQueue } from './queue.ts'
 import { type Reservation, writeReservation } from './reservation.ts'
 import type { Parameters } from './router.ts'
 import {
-  holdMsOf,
   type LastRenewal,
   newKey,
   requestKeyOf,
@@ -89,6 +83,8 @@ export async function runCommand(
   if (given !== undefined && namespace !== undefined) {
     throw badField('namespace', namespace, expect('noNamespace'))
   }
+  const toConfirm = exchange.header('tranca-confirm')
+  const confirmations = toConfirm === undefined ? undefined : readConfirmations(toConfirm, ownerOf(exchange))
   let command = asked
   let stated = withDefaults(asked, {
     body,
@@ -110,37 +106,42 @@ export async function runCommand(
   // that was opened for it, and the script may renew that session.
   const ownerMs = given === undefined ? 0 : leaseMs
   const to = { session: id, key, request, leaseMs: ownerMs, onRepeated: () => (isRepeated = true) }
-  const hold = holdOf(exchange, command)
+  const mayWait = typeof command.waitMs === 'number' && command.waitMs !== 0
   const beganMs = performance.now()
   // Sets the header `Tranca-Session` if the gateway opened the session for this command. A 202 needs the header too,
   // because the program uses the session to ask again about the waiting command.
   const name = () => given ?? exchange.response.setHeader('tranca-session', writeSession(session))
-  const heard = hold === atOnce ? renewedAtStart : stayAlive(exchange, caller, session)
+  const heard = mayWait ? stayAlive(exchange, caller, session) : renewedAtStart
   /**
    * Returns how long the owner's lease is safe, counted from the start of the request, or Infinity without a lease.
    * Time spent waiting in a queue is added, because a lease does not expire while its owner waits.
    */
   const leftMs = () => {
-    const afterMs = hold === atOnce ? 0 : Math.floor(performance.now() - beganMs)
+    const afterMs = mayWait ? Math.floor(performance.now() - beganMs) : 0
     return ownerMs === 0 ? Number.POSITIVE_INFINITY : safeMs(ownerMs, { afterMs })
   }
   const say = () => setSessionHeaders(exchange, caller, session, { isRepeated, heard, leftMs: leftMs() })
-  try {
-    const send = (values: Values): Promise<Values> =>
-      caller.send(route.op, exchange, (admin) => admin.call(to, values as unknown as Command, hold))
+  const send = (options: CallOptions): Promise<Values> => {
+    const call = (values: Values): Promise<Values> =>
+      caller.send(route.op, exchange, (admin) => admin.call(to, values as unknown as Command, options))
     // A gateway of the last release may have sent this request first, without the defaults of this one.
-    const result = await send(stated).catch((error: unknown) =>
-      stated !== command && isTrancaError(error, 'idReused') ? send(command) : Promise.reject(error),
+    return call(stated).catch((error: unknown) =>
+      stated !== command && isTrancaError(error, 'idReused') ? call(command) : Promise.reject(error),
     )
-    say()
+  }
+  const confirmed = confirmations && confirmAll(exchange, caller, session, confirmations)
+  try {
+    // A request with a lease for its owner joins no wait, because only the command itself tells the ledger of that lease.
+    const queued = { session, request, command: stated, mayJoin: ownerMs === 0, send }
+    // A command that does not wait is executed even if the HTTP caller disconnects.
+    const answered = mayWait ? waitInQueue(exchange, caller, queued) : send(atOnce)
+    const result = await (confirmed ? answered.finally(() => confirmed) : answered)
     name()
+    if (result instanceof StillWaiting) return sendWaiting(exchange, caller, session, result, leftMs())
+    say()
     if (typeof result.token === 'number') exchange.response.setHeader('tranca-token', result.token)
     exchange.send(200, toJson(route.op === 'sequence.reserve' ? withReservation(command, result) : result))
   } catch (error) {
-    if (error instanceof AbortedError && !exchange.isGone) {
-      name()
-      return stillWaiting(exchange, caller, session, leftMs())
-    }
     if (hasRenewedSession(error)) say()
     if (stateless && error instanceof TrancaError && error.code === 'exhausted') {
       throw new HttpError(503, error.code, error.message, error.detail)
@@ -197,19 +198,15 @@ function hasRenewedSession(error: unknown): boolean {
 
 const unheard: ReadonlySet<string> = new Set<Cause>(['sessionUnknown', 'badKey', 'idReused', 'invalid'])
 
-/**
- * Renews the session, and responds with 202 to say that the command is still waiting in a queue.
- *
- * @throws TrancaError if the cluster does not respond, because it is then unknown whether the command is waiting
- */
-async function stillWaiting(
+/** Responds with 202, to say that the command is still waiting in a queue. */
+function sendWaiting(
   exchange: Exchange,
   caller: Caller,
   session: SessionRef,
+  heard: LastRenewal,
   leftMs: number,
-): Promise<void> {
-  await caller.admin.call(session, { op: 'session.renew' }, { deadlineMs: limits.lastWordMs })
-  setSessionHeaders(exchange, caller, session, { heard: { afterMs: holdMsOf(exchange) }, leftMs })
+): void {
+  setSessionHeaders(exchange, caller, session, { heard, leftMs })
   const key = exchange.header('idempotency-key')!
   exchange.response.setHeader('location', `/v1/requests/${encodeURIComponent(key)}`)
   exchange.send(202, { state: 'waiting', request: key })
@@ -241,17 +238,6 @@ const fieldsBesideOwner: ReadonlyMap<OperationName, readonly FieldNode[]> = new 
 )
 
 const atOnce: CallOptions = { deadlineMs: limits.answerMs }
-
-/**
- * Returns the deadline and abort signal for sending a command to the cluster. For a command that may wait in a queue,
- * the signal fires when the HTTP request has been open for as long as proxies allow.
- */
-function holdOf(exchange: Exchange, { waitMs }: Values): CallOptions {
-  // A command that does not wait gets no abort signal. Once sent, the command is executed even if the HTTP caller
-  // disconnects.
-  if (typeof waitMs !== 'number' || waitMs === 0) return atOnce
-  return { signal: exchange.endOrAfter(holdMsOf(exchange)), deadlineMs: limits.holdMs + limits.answerMs }
-}
 
 /**
  * Adds a `reservation` string to each number in the result of `sequence.reserve`. With that string, any session can

@@ -16,7 +16,7 @@ export interface SessionRef {
 }
 
 export function writeSession({ session, ttlMs, key }: SessionRef): string {
-  return `${session}-${ttlMs}-${Buffer.from(key).toString('hex')}`
+  return `${session}-${ttlMs}-${key.toHex()}`
 }
 
 /**
@@ -96,6 +96,13 @@ export function holdMsOf(exchange: Exchange): number {
   return seconds === undefined ? limits.holdMs : Math.min(Math.max(1, Number(seconds)) * 1_000, limits.holdMs)
 }
 
+/**
+ * Returns false for a read with the header `Prefer: no-renewal`. A program that renews its session by a timer saves a
+ * Raft entry with it.
+ */
+export const wantsRenewal = (exchange: Exchange): boolean =>
+  !/(?:^|,)\s*no-renewal\s*(?:,|$)/i.test(exchange.header('prefer') ?? '')
+
 export const newKey = (): Uint8Array => randomBytes(wireLimits.sessionKeySize)
 
 /** The time at which the session of an open HTTP request was last renewed at the cluster. */
@@ -109,14 +116,13 @@ export interface LastRenewal {
  * session itself while it waits for the response. The returned object is updated with the time of each successful
  * renewal.
  */
-export function stayAlive(exchange: Exchange, { admin }: Caller, session: SessionRef): LastRenewal {
+export function stayAlive(exchange: Exchange, { renewals }: Caller, session: SessionRef): LastRenewal {
   const heard = { afterMs: 0 }
   const beganMs = performance.now()
   const timer = setInterval(() => {
-    const afterMs = performance.now() - beganMs
-    admin.call(session, { op: 'session.renew' }, { deadlineMs: session.ttlMs }).then(
-      () => {
-        heard.afterMs = Math.max(heard.afterMs, Math.floor(afterMs))
+    renewals.ensure(session).then(
+      (sentMs) => {
+        heard.afterMs = Math.max(heard.afterMs, Math.floor(sentMs - beganMs))
       },
       // Ignore a failed renewal of the session. The open request detects and reports the problem itself.
       () => undefined,

@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from 'node:timers/promises'
 import { AbortedError } from '@tranca/client'
 import { badField, type Exchange } from '@tranca/http'
 import { expect } from '@tranca/messages'
@@ -6,6 +7,7 @@ import type { Callers } from '../callers/callers.ts'
 import type { Emergency } from '../emergency/emergency.ts'
 import { limits } from '../limits.ts'
 import { toJson, withoutNulls } from './fields.ts'
+import { attend } from './queue.ts'
 import type { Router } from './router.ts'
 import { beginSession, OWNER, setSessionHeaders, withoutCluster } from './run-command.ts'
 import {
@@ -16,6 +18,7 @@ import {
   readUuid,
   type SessionRef,
   stayAlive,
+  wantsRenewal,
   writeSession,
 } from './session.ts'
 import { withHttpFieldNames } from './written.ts'
@@ -112,9 +115,24 @@ export async function renew(exchange: Exchange, caller: Caller, session: Session
   setSessionHeaders(exchange, caller, session)
 }
 
+/** Renews the session of a read. With `Prefer: no-renewal`, only checks that the session is open. */
+export function renewForRead(exchange: Exchange, caller: Caller, session: SessionRef): Promise<void> {
+  return wantsRenewal(exchange) ? renew(exchange, caller, session) : mustBeOpen(caller, session)
+}
+
 /**
- * Polls the cluster for the state of a command that waits in a queue of the ledger. Responds when the command stops
- * waiting, or with 202 when the HTTP request has been held open for the maximum time.
+ * Checks, without a Raft entry, that a session is open and has this key.
+ *
+ * @throws RefusedError `sessionUnknown` or `badKey`
+ */
+export async function mustBeOpen({ admin }: Caller, { session, key }: SessionRef): Promise<void> {
+  // `request.get` is the only read that checks the key. It may ask about any request.
+  await admin.request({ op: 'request.get', session, key, request: key })
+}
+
+/**
+ * Responds when a command stops waiting in its queue, or with 202 when the HTTP request has been held open for the
+ * maximum time. If this gateway is not waiting for the command itself, it polls the cluster.
  */
 async function awaitRequest(
   exchange: Exchange,
@@ -124,8 +142,14 @@ async function awaitRequest(
 ): Promise<void> {
   const { signal } = exchange
   const untilMs = performance.now() + holdMsOf(exchange)
-  await renew(exchange, caller, session)
+  const wait = caller.waits.find(session, request)
+  if (wait === undefined) await renew(exchange, caller, session)
   const heard = stayAlive(exchange, caller, session)
+  const waiting = wait && (await attend(exchange, caller, session, wait, true))
+  if (waiting !== undefined) {
+    setSessionHeaders(exchange, caller, session, { heard: waiting })
+    return exchange.send(202, { state: 'waiting' })
+  }
   for (;;) {
     const { session: id, key } = session
     const asked = { op: 'request.get', session: id, key, request } as const
@@ -135,7 +159,7 @@ async function awaitRequest(
       exchange.send(found.state === 'waiting' ? 202 : 200, toJson(found))
       return
     }
-    await new Promise((resolve) => setTimeout(resolve, limits.lookAgainMs))
+    await sleep(limits.lookAgainMs)
     if (signal.aborted) throw new AbortedError('request.get', signal.reason)
   }
 }
