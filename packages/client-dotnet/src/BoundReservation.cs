@@ -1,3 +1,4 @@
+using System;
 using System.Collections.Generic;
 using System.Linq;
 using System.Net.Http;
@@ -14,6 +15,7 @@ namespace Tranca
 
         private readonly ICaller caller;
         private readonly string owner;
+        private readonly string reservation;
         private readonly string path;
         private readonly JObject counter;
         /// <summary>The fields of <c>sequence.confirm</c>, for a listed number to which the gateway has given no path.</summary>
@@ -42,8 +44,9 @@ namespace Tranca
             this.counter = counter;
             this.caller = caller;
             this.owner = owner;
-            path = "/v1/reservations/" + (string)number["reservation"];
-            if (number["reservation"] == null) listed = new { name = number["name"], scope = number["scope"], value = number["value"], id = number["id"] };
+            reservation = (string)number["reservation"];
+            path = "/v1/reservations/" + reservation;
+            if (reservation == null) listed = new { name = number["name"], scope = number["scope"], value = number["value"], id = number["id"] };
             Row = new Row
             {
                 Counter = (string)number["row"]["counter"],
@@ -51,6 +54,15 @@ namespace Tranca
                 Reservation = (long)number["id"],
                 ReservedMs = (long)number["row"]["reservedMs"],
             };
+        }
+
+        /// <summary>This number's entry in the header <c>Tranca-Confirm</c>.</summary>
+        internal string ConfirmationText => reservation + ";" + Uri.EscapeDataString(owner);
+
+        /// <summary>Returns true if a request of this client or connector can confirm the number on the way.</summary>
+        internal bool CanBeCarriedBy(ICaller carrier)
+        {
+            return carrier == caller && reservation != null && Companions.Count == 0;
         }
 
         /// <summary>From now on the number does not return by itself, and no settler looks at it.</summary>

@@ -34,9 +34,11 @@ namespace Tranca
         private const string AtLimit = "this certificate or token has reached its limit of ";
 
         private readonly Gateways gateways;
+        private readonly Waiters waiters;
         private readonly string language;
         private readonly string token;
         private readonly long ttlMs;
+        private long renewedMs;
         private volatile SessionLostException loss;
         private volatile bool isClosed;
         /// <summary>The cluster has said that the session has ended.</summary>
@@ -75,9 +77,13 @@ namespace Tranca
 
         internal long LeftMs => Deadline.LeftMs;
 
+        /// <summary>The time, by <see cref="Deadline.NowMs"/>, of sending the last answered request that has renewed the session.</summary>
+        internal long RenewedMs => Interlocked.Read(ref renewedMs);
+
         internal Caller(Uri[] addresses, ClientOptions options, TimeSpan patience)
         {
             gateways = new Gateways(addresses, options);
+            waiters = new Waiters(this);
             ttlMs = (long)options.TimeToLive.TotalMilliseconds;
             Deadline = new Deadline((long)patience.TotalMilliseconds);
             language = options.Language;
@@ -139,57 +145,88 @@ namespace Tranca
             // A gateway that hangs is left before the session ends.
             var answerMs = request.IsForEvents ? EventsMs : request.Waits ? HeldAnswerMs : Math.Min(AnswerMs, ttlMs / 6);
             var failures = 0;
+            var isQueued = false;
+            var isLong = false;
             // The first addresses get less time, so that a new client is not held up by one that hangs.
-            Func<long> patienceMs = () => Session == null ? Math.Min(answerMs, OpeningMs * (failures + 1L)) : answerMs;
+            Func<long> patienceMs = () => Session == null ? Math.Min(answerMs, OpeningMs * (failures + 1L)) : isLong ? EventsMs : answerMs;
             Func<int> limitMs = () => (int)Math.Max(1, Math.Min(patienceMs(), leftMs()));
             var pauseMs = PauseMinMs;
-            while (!HasEnded && leftMs() > 0)
+            if (!blocks) await AfterConfirmationsAsync(request, cancellation).ConfigureAwait(false);
+            try
             {
-                cancellation.ThrowIfCancellationRequested();
-                var line = await gateways.TakeAsync(blocks, limitMs()).ConfigureAwait(false);
-                string failure = null;
-                var retryMs = 0;
-                try
-                {
-                    if (line != null)
-                    {
-                        var jumps = Deadline.Jumps;
-                        var sentMs = Deadline.NowMs;
-                        var asking = blocks
-                            ? Task.FromResult(Ask(line, request, limitMs()))
-                            : AskAsync(line, request, limitMs(), cancellation);
-                        using (var answer = await asking.ConfigureAwait(false))
-                        {
-                            // This process may have stood still since: what the answer grants may be somebody else's by now.
-                            var isFresh = Learn(request, answer, sentMs, jumps) && loss == null && LeftMs > 0;
-                            if (!isFresh || answer.StatusCode == HttpStatusCode.Accepted) continue;
-                            var text = await TextOfAsync(answer).ConfigureAwait(false);
-                            var read = IsPassing(answer.StatusCode) && !IsAtLimitOfLeases(text) ? null : Read(request, answer, text);
-                            if (read != null) return read;
-                            failure = "answered " + (int)answer.StatusCode + CauseOf(text);
-                            retryMs = (int)(answer.Headers.RetryAfter?.Delta?.TotalMilliseconds ?? 0);
-                        }
-                    }
-                }
-                catch (Exception error) when (IsBreak(error))
+                while (!HasEnded && leftMs() > 0)
                 {
                     cancellation.ThrowIfCancellationRequested();
-                    failure = error is OperationCanceledException ? "no answer in time" : error.GetBaseException().Message;
+                    var line = await gateways.TakeAsync(blocks, limitMs()).ConfigureAwait(false);
+                    string failure = null;
+                    var retryMs = 0;
+                    isLong = isQueued && !blocks && waiters.TryBeginLongHold();
+                    try
+                    {
+                        if (line != null)
+                        {
+                            var jumps = Deadline.Jumps;
+                            var sentMs = Deadline.NowMs;
+                            var asking = blocks
+                                ? Task.FromResult(Ask(line, request, limitMs()))
+                                : AskAsync(line, request, limitMs(), isLong, cancellation);
+                            using (var answer = await asking.ConfigureAwait(false))
+                            {
+                                // This process may have stood still since: what the answer grants may be somebody else's by now.
+                                var isFresh = Learn(request, answer, sentMs, jumps) && loss == null && LeftMs > 0;
+                                var isWaiting = answer.StatusCode == HttpStatusCode.Accepted;
+                                if (isWaiting && !isQueued) waiters.Add();
+                                isQueued |= isWaiting;
+                                if (!isFresh || isWaiting) continue;
+                                var text = await TextOfAsync(answer).ConfigureAwait(false);
+                                var read = IsPassing(answer.StatusCode) && !IsAtLimitOfLeases(text) ? null : Read(request, answer, text);
+                                if (read != null) return read;
+                                failure = "answered " + (int)answer.StatusCode + CauseOf(text);
+                                retryMs = (int)(answer.Headers.RetryAfter?.Delta?.TotalMilliseconds ?? 0);
+                            }
+                        }
+                    }
+                    catch (Exception error) when (IsBreak(error))
+                    {
+                        cancellation.ThrowIfCancellationRequested();
+                        failure = error is OperationCanceledException ? "no answer in time" : error.GetBaseException().Message;
+                        line?.Leave(0);
+                    }
+                    finally
+                    {
+                        var wasCutShort = leftMs() < PauseMinMs || (isLong && line?.Left.IsCancellationRequested == true);
+                        if (line != null) gateways.Return(line, failure, wasCutShort);
+                        if (isLong) waiters.EndLongHold();
+                        isLong = false;
+                    }
+                    if (Keeper.IsProcessEnding) break;
+                    failures++;
+                    var delayMs = (int)Math.Min(Math.Max(pauseMs, retryMs), leftMs());
+                    if (blocks) Thread.Sleep(delayMs);
+                    else await Task.Delay(delayMs, cancellation).ConfigureAwait(false);
+                    pauseMs = Math.Min(2 * pauseMs, PauseMaxMs);
                 }
-                finally
-                {
-                    if (line != null) gateways.Return(line, failure, leftMs() < PauseMinMs);
-                }
-                if (Keeper.IsProcessEnding) break;
-                failures++;
-                var delayMs = (int)Math.Min(Math.Max(pauseMs, retryMs), leftMs());
-                if (blocks) Thread.Sleep(delayMs);
-                else await Task.Delay(delayMs, cancellation).ConfigureAwait(false);
-                pauseMs = Math.Min(2 * pauseMs, PauseMaxMs);
+            }
+            finally
+            {
+                if (isQueued) waiters.Remove();
             }
             if (isClosed) throw TrancaException.Closed();
             if (Session != null && (loss != null || LeftMs <= 0)) throw LoseBySilence();
             throw Unreachable();
+        }
+
+        /// <summary>Keeps a request of a lock's work from overtaking the confirmations that wait for the release of that lock.</summary>
+        private static async Task AfterConfirmationsAsync(Request request, CancellationToken cancellation)
+        {
+            var sent = request.IsConfirmation ? null : Enclosing.Current.Confirmations?.FlushAsync();
+            if (sent == null || sent.IsCompleted) return;
+            using (var timer = CancellationTokenSource.CreateLinkedTokenSource(cancellation))
+            {
+                // In an outage, half of the request's time must remain for its own attempts.
+                await Task.WhenAny(sent, Task.Delay(request.PatienceMs / 2, timer.Token)).ConfigureAwait(false);
+                timer.Cancel();
+            }
         }
 
         internal TrancaException Unreachable()
@@ -202,29 +239,29 @@ namespace Tranca
 
         private HttpResponseMessage Ask(Line line, Request request, int limitMs)
         {
-            using (var message = MessageOf(line, request))
+            using (var message = MessageOf(line, request, HoldS))
             {
                 var answer = line.Blocking?.Send(message, request.Body, limitMs);
                 if (answer != null) return answer;
             }
             // On the pool, so that the application's handler does not wait for this thread's context.
-            var asking = Task.Run(() => AskAsync(line, request, limitMs, CancellationToken.None));
+            var asking = Task.Run(() => AskAsync(line, request, limitMs, false, CancellationToken.None));
             if (Task.WaitAny(new Task[] { asking }, limitMs) == 0) return asking.GetAwaiter().GetResult();
             asking.ContinueWith(task => task.Exception, TaskScheduler.Default);
             throw new IOException("no answer in time");
         }
 
-        private async Task<HttpResponseMessage> AskAsync(Line line, Request request, int limitMs, CancellationToken cancellation)
+        private async Task<HttpResponseMessage> AskAsync(Line line, Request request, int limitMs, bool isLong, CancellationToken cancellation)
         {
-            using (var message = MessageOf(line, request))
-            using (var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation))
+            using (var message = MessageOf(line, request, isLong ? Math.Max(HoldS, limitMs / 1000 - HoldS) : HoldS))
+            using (var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation, isLong ? line.Left : CancellationToken.None))
             {
                 limit.CancelAfter(limitMs);
                 return await line.Http.SendAsync(message, limit.Token).ConfigureAwait(false);
             }
         }
 
-        private HttpRequestMessage MessageOf(Line line, Request request)
+        private HttpRequestMessage MessageOf(Line line, Request request, int holdS)
         {
             var message = new HttpRequestMessage(request.Method, new Uri(line.Target, request.Path));
             if (request.Body != null)
@@ -236,7 +273,9 @@ namespace Tranca
             headers.ExpectContinue = false;
             // TLS verifies this name too.
             if (line.Target != line.Gateway) headers.Host = BlockingConnection.HostOf(line.Gateway);
-            if (request.Waits && !request.IsForEvents) headers.Add("Prefer", "wait=" + HoldS);
+            if (request.Waits && !request.IsForEvents) headers.Add("Prefer", "wait=" + holdS);
+            if (!request.Renews) headers.Add("Prefer", "no-renewal");
+            if (request.Confirmations != null) headers.TryAddWithoutValidation("Tranca-Confirm", request.Confirmations);
             // Events would come as a stream without an end.
             headers.Accept.ParseAdd("application/json");
             headers.AcceptLanguage.ParseAdd(language);
@@ -257,9 +296,11 @@ namespace Tranca
         private bool Learn(Request request, HttpResponseMessage answer, long sentMs, int jumps)
         {
             if (answer.Headers.TryGetValues("Tranca-Mark", out var marks)) gateways.Mark = marks.First();
+            if (answer.Headers.Contains("Tranca-Confirmed")) request.HasConfirmed = true;
             if (request.IsDetached || !answer.Headers.TryGetValues("Tranca-Safe-Ms", out var values)) return jumps == Deadline.Jumps;
             var safeMs = long.Parse(values.First(), CultureInfo.InvariantCulture);
             isAlone = safeMs == 0;
+            Interlocked.Exchange(ref renewedMs, sentMs);
             return Deadline.Extend(sentMs + (safeMs == 0 ? ttlMs : safeMs), jumps, Session == null);
         }
 

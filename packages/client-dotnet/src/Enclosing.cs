@@ -19,14 +19,18 @@ namespace Tranca
         /// <summary>The id of the ambient transaction that a call with <see cref="LockScope.None"/> has left behind.</summary>
         private readonly string ignoredAmbient;
 
-        private Enclosing(Held[] locks, Draws[] transactions, string ignoredAmbient)
+        private Enclosing(Held[] locks, Draws[] transactions, string ignoredAmbient, LateConfirmations confirmations = null)
         {
+            Confirmations = confirmations;
             this.locks = locks;
             this.transactions = transactions;
             this.ignoredAmbient = ignoredAmbient;
         }
 
         internal static Enclosing Current => Inherited.Value ?? Nothing;
+
+        /// <summary>The confirmations that wait for the release of the innermost lock, or null outside any lock.</summary>
+        internal LateConfirmations Confirmations { get; }
 
         /// <summary>The locks of the blocks that still run, with the innermost last.</summary>
         internal Held[] Locks => locks.Where(held => held.IsOpen).ToArray();
@@ -47,15 +51,15 @@ namespace Tranca
         }
 
         /// <summary>Puts the rest of the calling async method inside a lock.</summary>
-        internal void Enter(Held held)
+        internal void Enter(Held held, LateConfirmations confirmations)
         {
-            Inherited.Value = new Enclosing(Locks.Append(held).ToArray(), Transactions, ignoredAmbient);
+            Inherited.Value = new Enclosing(Locks.Append(held).ToArray(), Transactions, ignoredAmbient, confirmations);
         }
 
         /// <summary>Puts the rest of the calling async method inside a transaction.</summary>
         internal void Enter(Draws draws)
         {
-            Inherited.Value = new Enclosing(Locks, Transactions.Append(draws).ToArray(), ignoredAmbient);
+            Inherited.Value = new Enclosing(Locks, Transactions.Append(draws).ToArray(), ignoredAmbient, Confirmations);
         }
 
         /// <summary>Throws if a block still runs, here or around the caller, although another call may have got its lock.</summary>

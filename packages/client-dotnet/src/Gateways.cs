@@ -15,6 +15,11 @@ namespace Tranca
         private const int AddressesMax = 16;
         private const int AnswersMax = 100;
         private const int MarksMax = 64;
+        /// <summary>
+        /// The time for which waiting requests stay at an address after the client has left it, unless a connection has failed.
+        /// A busy gateway refuses many requests, and each refusal must not make all waiting requests start again.
+        /// </summary>
+        private const int LeaveMs = 3000;
 
         /// <summary>Tests replace it.</summary>
         internal static Func<string, IPAddress[]> Resolver = Dns.GetHostAddresses;
@@ -167,7 +172,9 @@ namespace Tranca
         {
             var before = current;
             current = next;
-            if (before != null) MaybeClose(before);
+            if (before == null) return;
+            if (before.Users > 0) before.Leave(LeaveMs);
+            MaybeClose(before);
         }
 
         private void MaybeClose(Line line)

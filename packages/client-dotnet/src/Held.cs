@@ -46,6 +46,12 @@ namespace Tranca
         /// <summary>The token of this lock's own request, or 0 if it has made none.</summary>
         internal long OwnToken => holding.Token;
 
+        /// <summary>The header <c>Tranca-Confirm</c> for this lock's release, or null.</summary>
+        internal string Confirmations { private get; set; }
+
+        /// <summary>True if this lock's release has confirmed the numbers in <see cref="Confirmations"/>.</summary>
+        internal bool HasConfirmed => release?.HasConfirmed == true;
+
         private CancellationToken OwnLost => grants?.Holdings.TokenOf(holding) ?? CancellationToken.None;
 
         /// <summary><paramref name="operation"/> has asked for it with the fields <paramref name="asked"/>.</summary>
@@ -187,7 +193,14 @@ namespace Tranca
             Task before;
             lock (fields) before = downgrading;
             await Grants.Quietly(before).ConfigureAwait(false);
-            lock (fields) release = release ?? Request.Operation(Undo.ReleaseOf(operation), owner.Name, fields);
+            lock (fields)
+            {
+                if (release == null)
+                {
+                    release = Request.Operation(Undo.ReleaseOf(operation), owner.Name, fields);
+                    release.Confirmations = Confirmations;
+                }
+            }
             var refusal = await TrySendAsync(release, blocks).ConfigureAwait(false);
             if (refusal == null) return;
             // A lock of several names has lost one of them. The others must not stay.

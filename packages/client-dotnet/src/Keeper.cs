@@ -52,8 +52,19 @@ namespace Tranca
         private void Renew(TimeSpan pause)
         {
             var alive = new Request(HttpMethod.Put, "/v1/sessions/" + caller.Session + "/alive");
-            // After an odd answer of something between, the next one may be right.
-            while (!IsProcessEnding && WaitHandle.WaitAny(new WaitHandle[] { stopped, woken }, pause) != 0) Survive(() => caller.Send(alive));
+            var signals = new WaitHandle[] { stopped, woken };
+            var triedMs = caller.Deadline.NowMs;
+            // Each command renews the session too, so a busy session needs no renewal from here.
+            Func<long> dueInMs = () => Math.Max(triedMs, caller.RenewedMs) + (long)pause.TotalMilliseconds - caller.Deadline.NowMs;
+            while (!IsProcessEnding)
+            {
+                var signal = WaitHandle.WaitAny(signals, (int)Math.Max(0, dueInMs()));
+                if (signal == 0) return;
+                if (signal == WaitHandle.WaitTimeout && dueInMs() > 0) continue;
+                // After an odd answer of a proxy, the next one may be right.
+                Survive(() => caller.Send(alive));
+                triedMs = caller.Deadline.NowMs;
+            }
         }
 
         private void Watch()

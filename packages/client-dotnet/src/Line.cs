@@ -1,6 +1,7 @@
 using System;
 using System.Net;
 using System.Net.Http;
+using System.Threading;
 
 namespace Tranca
 {
@@ -10,7 +11,13 @@ namespace Tranca
     /// </summary>
     internal sealed class Line : IDisposable
     {
+        private readonly CancellationTokenSource left = new CancellationTokenSource();
+        private int isLeft;
+
         internal Uri Gateway { get; }
+
+        /// <summary>Canceled after the client has given these connections up. It ends the requests that are held for a long time.</summary>
+        internal CancellationToken Left => left.Token;
 
         /// <summary>Where requests go: the gateway, or one of several addresses of its name.</summary>
         internal Uri Target { get; }
@@ -37,6 +44,12 @@ namespace Tranca
         internal static Uri At(Uri gateway, IPAddress address)
         {
             return new UriBuilder(gateway) { Host = address.ToString() }.Uri;
+        }
+
+        /// <summary>Cancels <see cref="Left"/> after this time, on a thread of the pool. Only the first call counts.</summary>
+        internal void Leave(int afterMs)
+        {
+            if (Interlocked.Exchange(ref isLeft, 1) == 0) left.CancelAfter(afterMs);
         }
 
         public override string ToString()

@@ -70,7 +70,7 @@ namespace Tranca
         private static Request QuestionOf(List<Tuple<Holding, string>> page, int waitMs)
         {
             var fields = new { waitMs, holdings = page.Select(one => one.Item1.Entries[one.Item2]) };
-            return new Request(HttpMethod.Post, "/v1/holdings/check", fields) { PatienceMs = PatienceMs };
+            return new Request(HttpMethod.Post, "/v1/holdings/check", fields) { PatienceMs = PatienceMs, Renews = false };
         }
 
         private void Apply(List<Tuple<Holding, string>> page, JObject answer)

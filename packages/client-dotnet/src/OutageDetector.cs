@@ -1,7 +1,7 @@
 using System;
+using System.Collections.Generic;
 using System.Diagnostics;
-using System.Net.Http;
-using System.Threading;
+using System.Linq;
 using System.Threading.Tasks;
 
 namespace Tranca
@@ -25,6 +25,9 @@ namespace Tranca
 
         private readonly long patienceMs;
         private readonly object guard = new object();
+        /// <summary>For each waiting call, the signal that ends its wait in an outage, and the time at which the wait began.</summary>
+        private readonly Dictionary<TaskCompletionSource<bool>, long> watched = new Dictionary<TaskCompletionSource<bool>, long>();
+        private bool isLooking;
         /// <summary>
         /// The request whose answer would show that the cluster is up: the opening of the session, or the latest probe (a
         /// test read).
@@ -32,7 +35,6 @@ namespace Tranca
         private Task awaited;
         /// <summary>The time until the cluster counts as down if <see cref="awaited"/> gets no answer, or null.</summary>
         private Countdown untilDown;
-        private long nextProbeAtMs;
 
         /// <summary>
         /// Creates the outage detector of one session. <paramref name="before"/> is the detector of the previous session, or
@@ -77,35 +79,56 @@ namespace Tranca
         /// </summary>
         internal void ThrowIfDown(Caller caller)
         {
-            if (UntilDown?.LeftMs() == 0 && !caller.IsAlone && !caller.HasEnded) throw caller.Unreachable();
+            if (IsDown(caller)) throw caller.Unreachable();
         }
 
         /// <summary>Waits until the task has ended, and throws <c>unreachable</c> if the cluster turns out to be down before that.</summary>
         internal async Task WatchAsync(Caller caller, Task task)
         {
-            using (var timer = new CancellationTokenSource())
+            if (task.IsCompleted) return;
+            var down = new TaskCompletionSource<bool>(TaskCreationOptions.RunContinuationsAsynchronously);
+            lock (guard)
             {
-                while (await Task.WhenAny(task, Task.Delay(ProbeMs, timer.Token)).ConfigureAwait(false) != task)
+                watched.Add(down, Clock.ElapsedMilliseconds);
+                if (!isLooking) _ = NumberTable.WithoutContext(() => LookAsync(caller));
+                isLooking = true;
+            }
+            var first = await Task.WhenAny(task, down.Task).ConfigureAwait(false);
+            lock (guard) watched.Remove(down);
+            if (first != task) throw caller.Unreachable();
+        }
+
+        /// <summary>Probes the cluster while a call waits, and ends all waits in an outage. One timer serves all calls.</summary>
+        private async Task<bool> LookAsync(Caller caller)
+        {
+            for (long pauseMs = ProbeMs; ;)
+            {
+                await Task.Delay((int)pauseMs).ConfigureAwait(false);
+                lock (guard)
                 {
+                    if (watched.Count == 0) return isLooking = false;
+                    var youngForMs = watched.Values.Min() + ProbeMs - Clock.ElapsedMilliseconds;
+                    pauseMs = youngForMs > 0 ? youngForMs : ProbeMs;
+                    if (youngForMs > 0) continue;
                     MaybeProbe(caller);
-                    ThrowIfDown(caller);
+                    if (IsDown(caller)) foreach (var down in watched.Keys.ToList()) down.TrySetResult(true);
                 }
-                timer.Cancel();
             }
         }
 
+        private bool IsDown(Caller caller) => UntilDown?.LeftMs() == 0 && !caller.IsAlone && !caller.HasEnded;
+
         /// <summary>
-        /// Sends a probe, unless one is in flight or was sent a moment ago. A probe is a read that tests the cluster: only a
+        /// Sends a probe, unless one is in flight. A probe is a read that tests the cluster: only a
         /// leader with a majority answers it.
         /// </summary>
         private void MaybeProbe(Caller caller)
         {
             lock (guard)
             {
-                if (UntilDown != null || Clock.ElapsedMilliseconds < nextProbeAtMs || caller.IsAlone) return;
-                nextProbeAtMs = Clock.ElapsedMilliseconds + ProbeMs;
+                if (UntilDown != null || caller.IsAlone) return;
                 untilDown = new Countdown(Math.Max(patienceMs, ProbeWaitMinMs));
-                awaited = Task.Run(() => caller.SendAsync(new Request(HttpMethod.Get, "/v1/ops/lock.get?name=probe")));
+                awaited = Task.Run(() => caller.SendAsync(Request.Probe()));
             }
         }
     }

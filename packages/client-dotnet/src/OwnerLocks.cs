@@ -27,19 +27,20 @@ namespace Tranca
             var around = Enclosing.Of(options);
             // No ConfigureAwait(false) here, so that the work runs in the caller's synchronization context.
             var held = await TakeAsync("block", options, names, around, cancellation);
+            var confirmations = new LateConfirmations(AnySession, Enclosing.Current.Confirmations);
             T result;
             try
             {
-                around.Enter(held);
+                around.Enter(held, confirmations);
                 result = await work(held).ConfigureAwait(false);
             }
             catch
             {
                 // The error of the work says more than that of the release.
-                await Grants.Quietly(held.ReleaseAsync()).ConfigureAwait(false);
+                await Grants.Quietly(confirmations.ReleaseAsync(held)).ConfigureAwait(false);
                 throw;
             }
-            await held.ReleaseAsync().ConfigureAwait(false);
+            await confirmations.ReleaseAsync(held).ConfigureAwait(false);
             return result;
         }
 

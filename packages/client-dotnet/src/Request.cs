@@ -33,6 +33,15 @@ namespace Tranca
         /// <summary>How long it is tried. By default, as long as the session lives.</summary>
         internal int PatienceMs { get; set; } = int.MaxValue;
 
+        /// <summary>False for a read of the library's own, which would otherwise cost a Raft entry for renewing the session.</summary>
+        internal bool Renews { get; set; } = true;
+
+        /// <summary>The header <c>Tranca-Confirm</c>, with the numbers that this command confirms on the way, or null.</summary>
+        internal string Confirmations { get; set; }
+
+        /// <summary>True once a gateway has answered that all <see cref="Confirmations"/> have succeeded.</summary>
+        internal bool HasConfirmed { get; set; }
+
         internal Request(HttpMethod method, string path, object body = null)
         {
             Method = method;
@@ -65,6 +74,12 @@ namespace Tranca
             IsDetached = true;
             DetachedSession = session;
             return this;
+        }
+
+        /// <summary>Returns a read that tests a gateway and its cluster: only a leader with a majority answers it.</summary>
+        internal static Request Probe()
+        {
+            return new Request(HttpMethod.Get, "/v1/ops/lock.get?name=probe") { Renews = false };
         }
 
         internal static Request Command(string path, string owner, object body, HttpMethod method = null)

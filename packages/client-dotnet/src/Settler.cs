@@ -306,8 +306,19 @@ namespace Tranca
             foreach (var job in jobs)
             {
                 if (job.Outcome == null || job.NeedsCheck) SettleLater(job.Drawn);
-                else await ReportAsync(job).ConfigureAwait(false);
+                else if (!TryConfirmWithRelease(job)) await ReportAsync(job).ConfigureAwait(false);
             }
+        }
+
+        /// <summary>Returns true if the release of the enclosing lock will carry the confirmation of a committed number.</summary>
+        private bool TryConfirmWithRelease(Job job)
+        {
+            if (job.Outcome != Outcome.Used || job.Commit != null) return false;
+            var commit = Enclosing.Current.Confirmations?.TryAdd(job.Number, () => TryAsync(() => job.ReportAsync(table.Id)));
+            if (commit == null) return false;
+            job.Drawn.Commit = commit;
+            CommittedNumbers.OfProcess.Note(table.Id, job.Number.Row);
+            return true;
         }
 
         /// <summary>The same on a new connection, after that of a failed transaction was closed.</summary>
@@ -335,7 +346,7 @@ namespace Tranca
                 do
                 {
                     var after = page == null ? "" : Invariant($"&after={(long)page["next"]}");
-                    page = await caller.SendAsync(new Request(HttpMethod.Get, path + after)).ConfigureAwait(false);
+                    page = await caller.SendAsync(new Request(HttpMethod.Get, path + after) { Renews = false }).ConfigureAwait(false);
                     foreach (var doubt in page["numbers"])
                     {
                         doubts.Add(new Job(new BoundReservation(caller, Owner, doubt), doubt["session"] + " " + doubt["owner"]));
