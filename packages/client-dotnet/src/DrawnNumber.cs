@@ -182,7 +182,7 @@ namespace Tranca
             var isRepeated = isUncommitted;
             IsUncommitted = !committed || isUndone;
             if (!IsOpen) return;
-            if (!isUncommitted) settler.SettleCommit(this, isWaiting);
+            if (!isUncommitted) settler.Commits.SettleCommit(this, isWaiting);
             else if (!isRepeated) settler.SettleRollback(this);
             else if (!isWaiting) settler.SettleLater(this);
         }

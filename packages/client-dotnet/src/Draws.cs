@@ -84,7 +84,7 @@ namespace Tranca
                 Around.ThrowIfLockLost();
                 sql = new Sql(connection, transaction);
                 var held = ReadsEpoch && table.Dialect.Detect != "" ? new HeldConnection(connection, transaction) : null;
-                await settler.WaitForReturnsAsync(sequence).ConfigureAwait(false);
+                await settler.Returning.WaitForReturnsAsync(sequence).ConfigureAwait(false);
                 var numbers = new List<DrawnNumber>();
                 var transactionId = Drawn.FirstOrDefault()?.TransactionId;
                 for (var skips = 0; numbers.Count < count;)
@@ -146,7 +146,7 @@ namespace Tranca
             last.Reservation.Companions = numbers.Where(one => one != last).Select(one => one.Reservation).ToList();
             last.IsUncommitted = true;
             last.Reservation.Evidence = "writeRefused";
-            return settler.ReportAsync(last, Outcome.Aborted);
+            return settler.ReportKnownAsync(last, Outcome.Aborted);
         }
 
         /// <summary>The application may swallow the error of the draw and commit.</summary>

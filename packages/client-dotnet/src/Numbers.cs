@@ -159,7 +159,7 @@ namespace Tranca
         public async Task<int> SettleDoubtsAsync()
         {
             await opening.OpenAsync().ConfigureAwait(false);
-            return await NumberTable.WithoutContext(opening.Settler.RoundAsync).ConfigureAwait(false);
+            return await NumberTable.WithoutContext(opening.Settler.Rounds.RoundAsync).ConfigureAwait(false);
         }
 
         /// <summary>Ends the background work, for example before the pool closes. The end of the session does the same.</summary>

@@ -36,7 +36,7 @@ namespace Tranca
             try
             {
                 await OpenAsync().ConfigureAwait(false);
-                await Settler.WaitForFirstRoundAsync().ConfigureAwait(false);
+                await Settler.Rounds.WaitForFirstRoundAsync().ConfigureAwait(false);
             }
             catch (Exception error) when (DriverErrors.IsUnreachable(error))
             {
@@ -69,7 +69,7 @@ namespace Tranca
             {
                 Table = table;
                 Settler = new Settler(caller, table, check, log);
-                if (!isStopped) _ = NumberTable.WithoutContext(Settler.RunAsync);
+                if (!isStopped) _ = NumberTable.WithoutContext(Settler.Rounds.RunAsync);
             }
             return true;
         }

@@ -167,8 +167,8 @@ internal static class Invoices
         Execute(null, "DELETE FROM tranca_numbers WHERE counter NOT LIKE '#%'");
         Execute(null, "INSERT INTO tranca_numbers VALUES ('a', '1', 1, 0, 10), ('a', '2', 2, 2, 10), ('a', '3', -3, 0, 10),"
             + " ('a', '4', 4, 0, 20), ('a', '5', 5, 0, 10), ('b', '1', 6, 0, 10)");
-        var settler = Hidden(Hidden(numbers, "opening"), "Settler");
-        await (Task)settler.GetType().GetMethod("PruneAsync", hidden).Invoke(settler, new object[] { 20L });
+        var rounds = Hidden(Hidden(Hidden(numbers, "opening"), "Settler"), "Rounds");
+        await (Task)rounds.GetType().GetMethod("PruneAsync", hidden).Invoke(rounds, new object[] { 20L });
         Console.WriteLine("pruned: " + Scalar(
             "SELECT string_agg(counter || serial_no, ' ' ORDER BY counter, serial_no) FROM tranca_numbers WHERE counter NOT LIKE '#%'"));
     }
