@@ -8,7 +8,7 @@ namespace Tranca
 
     public sealed partial class Held : IAsyncDisposable
     {
-        /// <summary>Gives it back.</summary>
+        /// <summary>Releases the lock, permits, code or license, as <see cref="ReleaseAsync"/> does.</summary>
         public ValueTask DisposeAsync()
         {
             return new ValueTask(ReleaseAsync());

@@ -14,7 +14,9 @@ namespace Tranca
     internal sealed class BlockingConnection : IDisposable
     {
         private const int AnswerSizeMax = 1024 * 1024;
-        /// <summary>A firewall may forget an idle connection without a word.</summary>
+        /// <summary>
+        /// The age at which an idle connection is no longer used, because a firewall may have dropped it silently.
+        /// </summary>
         private const int IdleMaxMs = 30000;
 
         private readonly Stopwatch clock = Stopwatch.StartNew();
@@ -28,7 +30,9 @@ namespace Tranca
         private long usedMs;
         private bool isKeptAlive;
 
-        /// <summary>An idle connection has nothing to read, unless the other side has closed it.</summary>
+        /// <summary>
+        /// True if the connection can take another request. An idle socket is readable only if the gateway has closed it.
+        /// </summary>
         internal bool IsUsable =>
             isKeptAlive && clock.ElapsedMilliseconds - usedMs < IdleMaxMs && !socket.Poll(0, SelectMode.SelectRead);
 
@@ -41,7 +45,10 @@ namespace Tranca
             }
         }
 
-        /// <summary>Connects if it has not yet, and then passes the stream through <paramref name="secure"/>.</summary>
+        /// <summary>
+        /// Sends a request and reads its answer. The first call connects, and passes the stream through
+        /// <paramref name="secure"/> for TLS.
+        /// </summary>
         internal HttpResponseMessage Send(HttpRequestMessage request, byte[] body, int limitMs, Func<Stream, Stream> secure)
         {
             untilMs = clock.ElapsedMilliseconds + limitMs;
@@ -70,7 +77,10 @@ namespace Tranca
             socket?.Dispose();
         }
 
-        /// <summary><see cref="Gateways"/> has chosen among several addresses of a name, unless a proxy kept it from that.</summary>
+        /// <summary>
+        /// Connects to the first address of the host that answers. Usually <see cref="Gateways"/> has already chosen one
+        /// address.
+        /// </summary>
         private void Connect(Uri target)
         {
             var addresses = IPAddress.TryParse(target.DnsSafeHost, out var given) ? new[] { given } : Gateways.Resolver(target.IdnHost);
@@ -89,7 +99,9 @@ namespace Tranca
             throw new SocketException((int)SocketError.HostNotFound);
         }
 
-        /// <summary>A blocking <c>Connect</c> has no time limit.</summary>
+        /// <summary>
+        /// Connects within a time limit. The socket is non-blocking meanwhile, because a blocking <c>Connect</c> has no limit.
+        /// </summary>
         private void Connect(IPEndPoint address, int limitMs)
         {
             socket = new Socket(address.AddressFamily, SocketType.Stream, ProtocolType.Tcp) { NoDelay = true, Blocking = false };
@@ -160,7 +172,7 @@ namespace Tranca
             }
             while (ReadLine() != "")
             {
-                // Trailers say nothing that is needed here.
+                // Skip the trailer fields, which the client does not use.
             }
         }
 

@@ -11,9 +11,8 @@ using System.Security.Cryptography.X509Certificates;
 namespace Tranca
 {
     /// <summary>
-    /// Asks one gateway without the thread pool. <see cref="HttpClient"/> cannot do that: even its synchronous <c>Send</c> needs
-    /// the pool to connect and to time out. So a full pool would stop the renewal of the session, and each <c>Dispose</c> on a
-    /// pool thread would wait for another pool thread.
+    /// Sends requests to one gateway without the thread pool. Even the synchronous <c>Send</c> of <see cref="HttpClient"/>
+    /// needs the pool, so an application that fills the pool would stop the renewal of its session.
     /// </summary>
     internal sealed class BlockingHttp : IDisposable
     {
@@ -28,7 +27,9 @@ namespace Tranca
             this.secure = secure;
         }
 
-        /// <summary>No proxy and no code of the application is between the handler and this address.</summary>
+        /// <summary>
+        /// Returns true if the handler reaches this address without a proxy, credentials or code of the application.
+        /// </summary>
         internal static bool IsDirect(Uri gateway, HttpMessageHandler handler)
         {
 #if NET
@@ -43,7 +44,9 @@ namespace Tranca
             return known.Credentials == null && !known.UseDefaultCredentials && !(known.UseProxy && HasProxy(known.Proxy, gateway));
         }
 
-        /// <summary>Null: only the handler knows the way.</summary>
+        /// <summary>
+        /// Returns a sender with the handler's TLS settings, or null if only the handler itself can reach the gateway.
+        /// </summary>
         internal static BlockingHttp For(Uri gateway, HttpMessageHandler handler)
         {
             if (!IsDirect(gateway, handler)) return null;
@@ -54,7 +57,8 @@ namespace Tranca
                 return new BlockingHttp((request, stream) => Secure(sockets.SslOptions, gateway, stream));
             }
 #else
-            // Mono's TLS reads on the pool. The global callback of .NET Framework must see each certificate.
+            // Leave TLS to the handler on Mono, whose TLS reads on the pool anyway. Do the same if the application has a global
+            // certificate callback, which must see each certificate.
             if (MonoTrust.IsMono || ServicePointManager.ServerCertificateValidationCallback != null) return null;
 #endif
             var known = (HttpClientHandler)handler;
@@ -62,7 +66,9 @@ namespace Tranca
             return new BlockingHttp((request, stream) => Secure(known, gateway, request, stream));
         }
 
-        /// <summary>Null: a redirection or a failed handshake, with which the handler may know what to do.</summary>
+        /// <summary>
+        /// Sends a request. Returns null after a redirection or a failed TLS handshake, so that the handler can try it.
+        /// </summary>
         internal HttpResponseMessage Send(HttpRequestMessage request, byte[] body, int limitMs)
         {
             var connection = Take();

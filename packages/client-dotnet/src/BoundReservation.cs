@@ -7,10 +7,12 @@ using Newtonsoft.Json.Linq;
 
 namespace Tranca
 {
-    /// <summary>A number that was reserved for a database: the values of its row there, and its name at the cluster.</summary>
+    /// <summary>
+    /// A number that was reserved for a database, with its row in <c>tranca_numbers</c> and its reservation at the cluster.
+    /// </summary>
     internal sealed class BoundReservation
     {
-        /// <summary>How many numbers one request reserves or settles.</summary>
+        /// <summary>The limit on numbers that one request reserves or settles.</summary>
         internal const int BlockMax = 500;
 
         private readonly ICaller caller;
@@ -18,26 +20,33 @@ namespace Tranca
         private readonly string reservation;
         private readonly string path;
         private readonly JObject counter;
-        /// <summary>The fields of <c>sequence.confirm</c>, for a listed number to which the gateway has given no path.</summary>
+        /// <summary>
+        /// The fields for <c>sequence.confirm</c> if the gateway has listed the number without a reservation text, or null.
+        /// </summary>
         private readonly object listed;
 
         internal Row Row { get; }
 
-        /// <summary>Why no COMMIT has succeeded, if the database has said so: <c>writeRefused</c>.</summary>
+        /// <summary>
+        /// The evidence for a rollback: <c>writeRefused</c> if the database has refused the number's row, and otherwise null.
+        /// </summary>
         internal string Evidence { get; set; }
 
-        /// <summary>Null: this process has not drawn the number.</summary>
+        /// <summary>Finds out why the number's transaction has failed. Null unless this process has drawn the number.</summary>
         internal RollbackCause Cause { get; set; }
 
-        /// <summary>The cluster has heard that the number is uncommitted, although the table has not decided yet.</summary>
+        /// <summary>True once the cluster has been told that the number is uncommitted, before the table has decided.</summary>
         internal bool IsAnnounced { get; set; }
 
-        /// <summary>Numbers of the same counter that end as this one does, such as those whose rows the same statement has written.</summary>
+        /// <summary>
+        /// Other numbers of the same counter that share this number's outcome, because one statement has written all their
+        /// rows.
+        /// </summary>
         internal IReadOnlyList<BoundReservation> Companions { get; set; } = new BoundReservation[0];
 
         /// <summary>
-        /// From the answer to a reserve, or from an entry of the numbers in doubt. A number with companions needs the name and the
-        /// scope of its <paramref name="counter"/>.
+        /// Reads a number from the answer to <c>sequence.reserve</c> or <c>sequence.inDoubt</c>. A number with companions needs
+        /// <paramref name="counter"/>, which has the sequence's name and scope.
         /// </summary>
         internal BoundReservation(ICaller caller, string owner, JToken number, JObject counter = null)
         {
@@ -65,7 +74,9 @@ namespace Tranca
             return carrier == caller && reservation != null && Companions.Count == 0;
         }
 
-        /// <summary>From now on the number does not return by itself, and no settler looks at it.</summary>
+        /// <summary>
+        /// Puts the number and its companions in doubt. They then neither return by themselves nor are settled by a client.
+        /// </summary>
         internal async Task DepartAsync(string document)
         {
             await caller.SendAsync(Request.Command(path + "/depart", owner, new { document }, HttpMethod.Put)).ConfigureAwait(false);
@@ -74,8 +85,8 @@ namespace Tranca
         }
 
         /// <summary>
-        /// Reports to the cluster what the database has recorded. False: the table has gone back in time, so the number stays in
-        /// doubt. That does not happen if its holder knows that it <paramref name="isUncommitted"/>.
+        /// Reports the database's outcome to the cluster. Returns false if the number stays in doubt, because the table has
+        /// gone back in time. A number whose holder knows that it <paramref name="isUncommitted"/> always returns.
         /// </summary>
         internal async Task<bool> ReportAsync(Outcome outcome, long database, bool isUncommitted)
         {
@@ -87,14 +98,15 @@ namespace Tranca
             var why = new JObject { ["database"] = database };
             if (isUncommitted) why["evidence"] = Evidence ?? "notCommitted";
             var isSettled = await ReportAloneAsync(outcome, why).ConfigureAwait(false);
-            // That says nothing about the companions. They go into doubt, and the table decides.
+            // Another transaction has used this number, which says nothing about its companions. They go into doubt, and the
+            // table decides later.
             if (outcome == Outcome.UsedByAnother) return isSettled;
             if (await SettleCompanionsAsync(outcome == Outcome.Used ? "confirm" : "rollback", why).ConfigureAwait(false)) return isSettled;
             foreach (var companion in Companions) isSettled &= await companion.ReportAloneAsync(outcome, why).ConfigureAwait(false);
             return isSettled;
         }
 
-        /// <summary>False: each companion needs its own request.</summary>
+        /// <summary>Settles all companions with one request. Returns false if each one needs its own request.</summary>
         private async Task<bool> SettleCompanionsAsync(string action, JObject why)
         {
             if (Companions.Count == 0) return true;
@@ -124,7 +136,7 @@ namespace Tranca
             }
             catch (RefusedException refusal) when (refusal.Code == "notReserved" || refusal.Code == "reservationLost")
             {
-                // Somebody else has settled the number before.
+                // Another client has already settled the number.
                 return true;
             }
         }

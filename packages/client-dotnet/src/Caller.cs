@@ -22,10 +22,12 @@ namespace Tranca
     /// </summary>
     internal sealed class Caller : ICaller, IDisposable
     {
-        /// <summary>A gateway answers within 10 s, and holds a request for events for 25 s.</summary>
+        /// <summary>The time limit for an answer. A gateway answers within 10 s, unless the request waits.</summary>
         private const int AnswerMs = 12000;
         private const int EventsMs = 35000;
-        /// <summary>Any other request that waits is held so long, and asked again: a connection that is dropped says nothing.</summary>
+        /// <summary>
+        /// The seconds for which a gateway holds a waiting request before its 202. A short hold soon reveals a dead connection.
+        /// </summary>
         private const int HoldS = 3;
         private const int HeldAnswerMs = 6000;
         private const int OpeningMs = 3000;
@@ -41,9 +43,9 @@ namespace Tranca
         private long renewedMs;
         private volatile SessionLostException loss;
         private volatile bool isClosed;
-        /// <summary>The cluster has said that the session has ended.</summary>
+        /// <summary>True once the cluster has answered that the session has ended.</summary>
         private volatile bool isGone;
-        /// <summary>The gateway works without the cluster: it gives out licenses, but no lock is sure.</summary>
+        /// <summary>True while the gateway is in emergency mode. It then grants licenses, but no lock is guaranteed.</summary>
         private volatile bool isAlone;
 
         internal string Session { get; set; }
@@ -53,26 +55,31 @@ namespace Tranca
         /// </summary>
         internal OutageDetector Outage { get; set; }
 
-        /// <summary>Called once. It must not wait.</summary>
+        /// <summary>The callback for the loss of the session. It is called once, under a mutex, and must not block.</summary>
         internal Action OnLost { private get; set; }
 
-        /// <summary>Until when a request is sent again: then the session counts as lost.</summary>
+        /// <summary>
+        /// The time until which the session is guaranteed. Requests are retried until then, and the session then counts as
+        /// lost.
+        /// </summary>
         internal Deadline Deadline { get; }
 
         internal TimeSpan Remaining => IsSure(false) ? TimeSpan.FromMilliseconds(Math.Max(0, LeftMs)) : TimeSpan.Zero;
 
         internal bool IsAlone => isAlone;
 
-        /// <summary>Null: the session is not lost.</summary>
+        /// <summary>The reason why the session is lost, or null while it is not lost.</summary>
         internal SessionLostException Loss => loss;
 
-        /// <summary>It was lost by silence, so the cluster may still have it.</summary>
+        /// <summary>
+        /// True if the session was lost because no gateway answered. The cluster may then still have the session.
+        /// </summary>
         internal bool IsGivenUp => loss != null && !isGone;
 
-        /// <summary>The session was lost or closed.</summary>
+        /// <summary>True if the session was lost or closed.</summary>
         public bool HasEnded => loss != null || isClosed;
 
-        /// <summary>Even <see cref="Send"/> may wait for the thread pool.</summary>
+        /// <summary>True if even the blocking <see cref="Send"/> needs the thread pool.</summary>
         internal bool NeedsPool => gateways.NeedsPool;
 
         internal long LeftMs => Deadline.LeftMs;
@@ -100,7 +107,10 @@ namespace Tranca
             gateways.Reconnect();
         }
 
-        /// <summary>After a cancellation nobody knows what became of the request: so only a read may have one.</summary>
+        /// <summary>
+        /// Sends a request, and returns its answer. Pass a token only for a read, because a canceled command may still be
+        /// executed.
+        /// </summary>
         public Task<JObject> SendAsync(Request request, CancellationToken cancellation = default(CancellationToken))
         {
             return SendAsync(request, false, cancellation);
@@ -131,23 +141,26 @@ namespace Tranca
             }
         }
 
-        /// <summary>Does all the work on the calling thread.</summary>
+        /// <summary>Sends a request, and blocks the calling thread until the answer comes.</summary>
         internal JObject Send(Request request)
         {
             return SendAsync(request, true, CancellationToken.None).GetAwaiter().GetResult();
         }
 
-        /// <summary>If it <paramref name="blocks"/>, it awaits only tasks that are complete.</summary>
+        /// <summary>
+        /// Sends a request until a gateway answers. With <paramref name="blocks"/>, it awaits only complete tasks, and so stays
+        /// on the calling thread.
+        /// </summary>
         private async Task<JObject> SendAsync(Request request, bool blocks, CancellationToken cancellation)
         {
             var endMs = Deadline.NowMs + request.PatienceMs;
             Func<long> leftMs = () => Math.Max(0, Math.Min(LeftMs, endMs - Deadline.NowMs));
-            // A gateway that hangs is left before the session ends.
+            // Keep the time limit short enough to try another gateway before the session ends.
             var answerMs = request.IsForEvents ? EventsMs : request.Waits ? HeldAnswerMs : Math.Min(AnswerMs, ttlMs / 6);
             var failures = 0;
             var isQueued = false;
             var isLong = false;
-            // The first addresses get less time, so that a new client is not held up by one that hangs.
+            // While the session opens, the first attempts get less time, so that one frozen gateway does not delay the start.
             Func<long> patienceMs = () => Session == null ? Math.Min(answerMs, OpeningMs * (failures + 1L)) : isLong ? EventsMs : answerMs;
             Func<int> limitMs = () => (int)Math.Max(1, Math.Min(patienceMs(), leftMs()));
             var pauseMs = PauseMinMs;
@@ -172,7 +185,8 @@ namespace Tranca
                                 : AskAsync(line, request, limitMs(), isLong, cancellation);
                             using (var answer = await asking.ConfigureAwait(false))
                             {
-                                // This process may have stood still since: what the answer grants may be somebody else's by now.
+                                // Check the deadline before using the answer. If this process was paused, the grant may belong
+                                // to another holder by now.
                                 var isFresh = Learn(request, answer, sentMs, jumps) && loss == null && LeftMs > 0;
                                 var isWaiting = answer.StatusCode == HttpStatusCode.Accepted;
                                 if (isWaiting && !isQueued) waiters.Add();
@@ -244,7 +258,8 @@ namespace Tranca
                 var answer = line.Blocking?.Send(message, request.Body, limitMs);
                 if (answer != null) return answer;
             }
-            // On the pool, so that the application's handler does not wait for this thread's context.
+            // Send on the thread pool, so that the application's handler does not wait for this thread's synchronization
+            // context.
             var asking = Task.Run(() => AskAsync(line, request, limitMs, false, CancellationToken.None));
             if (Task.WaitAny(new Task[] { asking }, limitMs) == 0) return asking.GetAwaiter().GetResult();
             asking.ContinueWith(task => task.Exception, TaskScheduler.Default);
@@ -271,12 +286,12 @@ namespace Tranca
             }
             var headers = message.Headers;
             headers.ExpectContinue = false;
-            // TLS verifies this name too.
+            // The request goes to an IP address, so name the gateway in the Host header. TLS verifies that name too.
             if (line.Target != line.Gateway) headers.Host = BlockingConnection.HostOf(line.Gateway);
             if (request.Waits && !request.IsForEvents) headers.Add("Prefer", "wait=" + holdS);
             if (!request.Renews) headers.Add("Prefer", "no-renewal");
             if (request.Confirmations != null) headers.TryAddWithoutValidation("Tranca-Confirm", request.Confirmations);
-            // Events would come as a stream without an end.
+            // Without this header, the gateway would send events as an endless stream.
             headers.Accept.ParseAdd("application/json");
             headers.AcceptLanguage.ParseAdd(language);
             if (token != null) headers.Authorization = new AuthenticationHeaderValue("Bearer", token);
@@ -284,14 +299,15 @@ namespace Tranca
             if (session != null) headers.Add("Tranca-Session", session);
             var mark = gateways.Mark;
             if (mark != null) headers.TryAddWithoutValidation("Tranca-Mark", mark);
-            // Names may have letters that no header takes.
+            // Encode the owner, because a header takes only ASCII.
             if (request.Owner != null) headers.Add("Tranca-Owner", Uri.EscapeDataString(request.Owner));
             if (request.Key != null) headers.Add("Idempotency-Key", request.Key);
             return message;
         }
 
         /// <summary>
-        /// The answer says for how long the session is sure, counted from the sending. False: the machine has slept since.
+        /// Extends the session's deadline by the answer's <c>Tranca-Safe-Ms</c>, and stores its other headers. Returns false if
+        /// the machine has slept since the request was sent.
         /// </summary>
         private bool Learn(Request request, HttpResponseMessage answer, long sentMs, int jumps)
         {
@@ -304,7 +320,7 @@ namespace Tranca
             return Deadline.Extend(sentMs + (safeMs == 0 ? ttlMs : safeMs), jumps, Session == null);
         }
 
-        /// <summary>As text, it could not be read if something between says "charset=utf8".</summary>
+        /// <summary>Reads the body as UTF-8. <c>ReadAsStringAsync</c> would throw if a proxy wrote "charset=utf8".</summary>
         private static async Task<string> TextOfAsync(HttpResponseMessage answer)
         {
             return answer.Content == null ? "" : Encoding.UTF8.GetString(await answer.Content.ReadAsByteArrayAsync().ConfigureAwait(false));
@@ -328,8 +344,8 @@ namespace Tranca
         }
 
         /// <summary>
-        /// Null: the page of something between, which does not say whether the request was done. With a status such as 403, it was
-        /// not.
+        /// Returns the body of a successful answer, or throws the refusal. Returns null for a proxy's error page, which does
+        /// not say whether the request was executed.
         /// </summary>
         private JObject Read(Request request, HttpResponseMessage answer, string text)
         {
@@ -365,7 +381,7 @@ namespace Tranca
             return Lose(new SessionLostException(message) { Addresses = answers });
         }
 
-        /// <summary>The first cause stays.</summary>
+        /// <summary>Marks the session as lost, and returns the exception to throw. A later loss keeps the first cause.</summary>
         private SessionLostException Lose(SessionLostException cause)
         {
             lock (gateways)
@@ -415,13 +431,15 @@ namespace Tranca
                 || error is AuthenticationException;
         }
 
-        /// <summary>Closes the connections of a lost session. Its requests still end with its loss.</summary>
+        /// <summary>
+        /// Closes the connections of a lost session. Its open requests fail with <see cref="SessionLostException"/>.
+        /// </summary>
         internal void Disconnect()
         {
             gateways.Dispose();
         }
 
-        /// <summary>Requests that are on their way end with <c>closed</c>.</summary>
+        /// <summary>Closes the connections. Open requests fail with <c>closed</c>.</summary>
         public void Dispose()
         {
             isClosed = true;

@@ -39,28 +39,32 @@ namespace Tranca
 
         internal Caller Caller => caller;
 
-        /// <summary>Raised once, from a thread of its own, when the session is lost: end the work that rests on its locks.</summary>
+        /// <summary>Raised once, on a separate thread, when the session is lost. End all work that relies on its locks.</summary>
         public event EventHandler Lost;
 
-        /// <summary>Why the session is lost, with what each address has answered last. Null: it is not.</summary>
+        /// <summary>The reason why the session is lost, with the last answer of each address. Null while it is not lost.</summary>
         public SessionLostException Loss => grants.Holdings.EndError as SessionLostException;
 
         /// <summary>The number of the session, as <c>tranca session list</c> shows it.</summary>
         public long Session => long.Parse(caller.Session.Split('-')[0], CultureInfo.InvariantCulture);
 
-        /// <summary>For how long everything that is held is sure, if nothing more is heard from the cluster.</summary>
+        /// <summary>
+        /// The time for which the session's locks and licenses stay guaranteed if the cluster answers no further request.
+        /// </summary>
         public TimeSpan Remaining => caller.Remaining;
 
         /// <param name="gateways">Addresses of one or several nodes, with commas between them.</param>
-        /// <param name="namespace">Names of locks and sequences are apart in each namespace.</param>
-        /// <param name="options">Null: the defaults.</param>
+        /// <param name="namespace">The namespace, which has its own locks and sequences.</param>
+        /// <param name="options">The settings, or null for the defaults.</param>
         /// <exception cref="TrancaException"><c>unreachable</c>: no gateway has answered in time.</exception>
         public static Task<Client> ConnectAsync(string gateways, string @namespace, ClientOptions options = null)
         {
             return ConnectAsync(gateways, @namespace, options, CancellationToken.None);
         }
 
-        /// <summary>The same, until it is canceled. A session that was opened meanwhile holds nothing, and ends by itself.</summary>
+        /// <summary>
+        /// Connects, until the token is canceled. A session that was opened meanwhile holds nothing, and ends by itself.
+        /// </summary>
         public static async Task<Client> ConnectAsync(
             string gateways, string @namespace, ClientOptions options, CancellationToken cancellationToken)
         {
@@ -81,7 +85,7 @@ namespace Tranca
             try
             {
                 var ttlMs = (long)options.TimeToLive.TotalMilliseconds;
-                // The same key each time: a request that is sent again finds the same session.
+                // Each retry sends the same key, and so gets the same session.
                 var key = Guid.NewGuid().ToString();
                 var asked = new
                 {
@@ -120,25 +124,27 @@ namespace Tranca
             return address;
         }
 
-        /// <summary>A user or a thread: locks, numbers and licenses are taken through it.</summary>
+        /// <summary>Returns an owner, which is a user or a thread that takes locks, numbers and licenses.</summary>
         public Owner Owner(string name)
         {
             return new Owner(caller, grants, name);
         }
 
-        /// <summary>A lock that is held for a time, also beyond this session. The object alone takes nothing.</summary>
+        /// <summary>
+        /// Returns a lease: a lock that is held for a time, even beyond this session. Creating the object acquires nothing.
+        /// </summary>
         public LockLease LockLease(params string[] names)
         {
             return new LockLease(caller, Owner, @namespace, names, null);
         }
 
         /// <summary>
-        /// Gapless numbers that commit together with the rows of a database. Call it once for each database. It creates the table
-        /// <c>tranca_numbers</c> there, and settles the numbers of lost processes while this session lives.
+        /// Returns the object that draws gapless numbers in the transactions of a database. Call it once for each database. It
+        /// creates the table <c>tranca_numbers</c> there, and settles the numbers of lost processes while this session lives.
         /// </summary>
         /// <param name="provider">The provider's own factory, such as <c>OdbcFactory.Instance</c>.</param>
-        /// <param name="connectionString">As the application uses it.</param>
-        /// <param name="onError">Hears why a number could not be settled yet. It is tried again. Null: it goes to the trace.</param>
+        /// <param name="connectionString">The application's connection string.</param>
+        /// <param name="onError">Gets each error of settling a number, which is retried. Default: errors go to the trace.</param>
         /// <exception cref="TrancaException"><c>database</c>, <c>databaseCopied</c>.</exception>
         public Task<Numbers> NumbersAsync(DbProviderFactory provider, string connectionString, Action<Exception> onError = null)
         {
@@ -146,14 +152,17 @@ namespace Tranca
         }
 
 #if NET
-        /// <summary>The same, with the provider's data source.</summary>
+        /// <summary>Returns the object that draws numbers in the database of this data source.</summary>
         public Task<Numbers> NumbersAsync(DbDataSource source, Action<Exception> onError = null)
         {
             return NumbersAsync(source.CreateConnection, onError);
         }
 
 #endif
-        /// <summary>The same, with a function that makes a new connection, open or not. The library disposes of it.</summary>
+        /// <summary>
+        /// Returns the object that draws numbers in a database. <paramref name="connect"/> makes a new connection, open or not,
+        /// and the library disposes of it.
+        /// </summary>
         public Task<Numbers> NumbersAsync(Func<DbConnection> connect, Action<Exception> onError = null)
         {
             return NumbersAsync(caller, Owner(Numbers.OwnerName), connect, onError);
@@ -167,19 +176,21 @@ namespace Tranca
             return new Numbers(owner, opening);
         }
 
-        /// <summary>Call it once a minute with all users who are still there. The others lose what they hold.</summary>
+        /// <summary>
+        /// Releases everything that is held by owners other than these. Call it once a minute with all users who are signed in.
+        /// </summary>
         public Task KeepOwnersAsync(params string[] alive)
         {
             return caller.SendAsync(new Request(HttpMethod.Put, "/v1/owners", new { alive }));
         }
 
-        /// <summary>Any read of the API, such as <c>/v1/licenses/explain?product=4000</c>.</summary>
+        /// <summary>Sends any read of the HTTP API, such as <c>/v1/licenses/explain?product=4000</c>.</summary>
         public Task<JObject> GetAsync(string path)
         {
             return GetAsync(path, CancellationToken.None);
         }
 
-        /// <summary>The same, until it is canceled.</summary>
+        /// <summary>Sends a read of the HTTP API that can be canceled.</summary>
         public Task<JObject> GetAsync(string path, CancellationToken cancellationToken)
         {
             return caller.SendAsync(new Request(HttpMethod.Get, path), cancellationToken);
@@ -191,7 +202,9 @@ namespace Tranca
             EndAsync(true).GetAwaiter().GetResult();
         }
 
-        /// <summary>As <see cref="Dispose"/>, without holding up a thread. A second call waits for the first one.</summary>
+        /// <summary>
+        /// Ends the session as <see cref="Dispose"/> does, without blocking a thread. A second call waits for the first one.
+        /// </summary>
         public Task CloseAsync()
         {
             lock (keeper) return ended = ended ?? EndAsync(false);
@@ -211,7 +224,7 @@ namespace Tranca
             }
             catch (Exception)
             {
-                // Without an answer the session ends by itself.
+                // If the request has failed, the session ends after its time to live.
             }
             caller.Dispose();
         }

@@ -3,22 +3,24 @@ using System.Net.Http;
 
 namespace Tranca
 {
-    /// <summary>How to connect. The defaults fit most programs.</summary>
+    /// <summary>The settings of a client or connector. The defaults fit most programs.</summary>
     public sealed class ClientOptions
     {
-        /// <summary>What administrators see as the client. Default: the name of the machine.</summary>
+        /// <summary>The name under which administrators see this client. Default: the name of the machine.</summary>
         public string Name { get; set; } = Environment.MachineName;
 
-        /// <summary><c>production</c>, <c>homologation</c> or <c>development</c>.</summary>
+        /// <summary>
+        /// The type of installation whose licenses are used: <c>production</c>, <c>homologation</c> or <c>development</c>.
+        /// </summary>
         public string Installation { get; set; } = "production";
 
-        /// <summary>How long the session lives without a sign of life.</summary>
+        /// <summary>The time after which the cluster ends a session that has sent no request.</summary>
         public TimeSpan TimeToLive { get; set; } = TimeSpan.FromSeconds(60);
 
-        /// <summary>How long the locks of this session stay closed if it is lost. Null: not at all.</summary>
+        /// <summary>The time for which nobody gets this session's locks after it is lost. Default: no delay.</summary>
         public TimeSpan? LockDelay { get; set; }
 
-        /// <summary>How many codes the session may reserve at a time. Null: the cluster's default.</summary>
+        /// <summary>The limit on codes that the session may reserve at a time. Default: the cluster's limit.</summary>
         public int? CodesMax { get; set; }
 
         /// <summary>
@@ -40,21 +42,24 @@ namespace Tranca
         /// <summary>The language of refusals: <c>pt-BR</c> or <c>en</c>.</summary>
         public string Language { get; set; } = "pt-BR";
 
-        /// <summary>A token of the cluster's configuration.</summary>
+        /// <summary>The access token with which the program identifies itself, from the cluster's configuration.</summary>
         public string Token { get; set; }
 
-        /// <summary>The cluster's <c>ca.crt</c>. Then only this authority counts, and only for this client. Null: the machine's.</summary>
+        /// <summary>
+        /// The path of the cluster's <c>ca.crt</c>. This client then trusts only that authority. Default: the machine's
+        /// authorities.
+        /// </summary>
         public string CaFile { get; set; }
 
         /// <summary>The client's certificate: PEM, or PKCS #12 without a password. New files are used without a restart.</summary>
         public string CertFile { get; set; }
 
-        /// <summary>The key of a certificate in PEM. It needs .NET 8.</summary>
+        /// <summary>The path of the private key for a <see cref="CertFile"/> in PEM. It needs .NET 8.</summary>
         public string KeyFile { get; set; }
 
         /// <summary>
-        /// For a proxy, or certificates that are not in files. With a proxy or a handler class of your own, the renewal
-        /// of the session needs the thread pool.
+        /// The HTTP handler to use, for a proxy or for certificates that are not in files. With a proxy or your own handler
+        /// class, the renewal of the session needs the thread pool.
         /// </summary>
         public HttpMessageHandler Handler { get; set; }
     }

@@ -5,8 +5,8 @@ using System.Threading.Tasks;
 namespace Tranca
 {
     /// <summary>
-    /// The objects of one owner and code take turns with their requests. The cluster does not count codes, so a release that
-    /// crossed a reservation would end that one too.
+    /// Runs the requests for one owner and code one at a time. The cluster does not count how often a code is reserved, so a
+    /// release that overtook a new reservation would end that reservation too.
     /// </summary>
     internal sealed class CodeTurns
     {

@@ -5,17 +5,19 @@ using System.Linq;
 namespace Tranca
 {
     /// <summary>
-    /// For each counter, as the table names it, the largest number that this process knows to be committed. If cluster and database
-    /// both go back in time, only the clients know how far the counters had come.
+    /// The largest number of each counter that this process knows to be committed. If the cluster and the database are both
+    /// restored from backups, only the clients still know these numbers.
     /// </summary>
     internal sealed class CommittedNumbers
     {
-        /// <summary>It belongs to the process, so that it outlives each session.</summary>
+        /// <summary>The one instance, which outlives every session of the process.</summary>
         internal static readonly CommittedNumbers OfProcess = new CommittedNumbers();
 
         private const int CountersMax = 10000;
 
-        /// <summary>By database and counter. The one that was used longest ago is forgotten first.</summary>
+        /// <summary>
+        /// The largest numbers, by database and counter. At the limit, the least recently used counter is dropped.
+        /// </summary>
         private readonly Dictionary<Tuple<long, string>, Entry> largest = new Dictionary<Tuple<long, string>, Entry>();
         private long uses;
 

@@ -26,18 +26,18 @@ namespace Tranca
         private long callCount;
 
         /// <param name="gateways">Addresses of one or several nodes, with commas between them.</param>
-        /// <param name="namespace">Names of locks and sequences are apart in each namespace.</param>
-        /// <param name="options">Null: the defaults.</param>
+        /// <param name="namespace">The namespace, which has its own locks and sequences.</param>
+        /// <param name="options">The settings, or null for the defaults.</param>
         public Connector(string gateways, string @namespace, ClientOptions options = null)
         {
             this.@namespace = @namespace;
             sessions = new Sessions(gateways, @namespace, options ?? new ClientOptions(), () => Lost?.Invoke(this, EventArgs.Empty));
         }
 
-        /// <summary>Raised for each lost session, from a thread of its own. The connector opens a new one.</summary>
+        /// <summary>Raised on a separate thread for each lost session. The connector then opens a new session.</summary>
         public event EventHandler Lost;
 
-        /// <summary>A session is open, and its gateway is in no emergency.</summary>
+        /// <summary>True if a session is open, and its gateway is not in emergency mode.</summary>
         public bool IsConnected => sessions.Open?.Caller.IsAlone == false;
 
         /// <summary>
@@ -105,39 +105,49 @@ namespace Tranca
             return WithLockAsync(names, withResult, user, wait, shared, cancellationToken, within, guardsRows);
         }
 
-        /// <summary>A user or a thread. Each of its calls uses the session of that moment.</summary>
+        /// <summary>
+        /// Returns an owner, which is a user or a thread. Each of its calls uses the session that is open at that moment.
+        /// </summary>
         public Owner Owner(string name)
         {
             return new Owner(sessions, name);
         }
 
-        /// <summary>As that of <see cref="Client"/>.</summary>
+        /// <summary>
+        /// Returns a lease: a lock that is held for a time, even beyond this process. Creating the object acquires nothing.
+        /// </summary>
         public LockLease LockLease(params string[] names)
         {
             return new LockLease(sessions, Owner, @namespace, names, null);
         }
 
-        /// <summary>As that of <see cref="Client"/>. It opens without the cluster or the database, and settles numbers until the connector is closed.</summary>
+        /// <summary>
+        /// Returns the object that draws gapless numbers in the transactions of a database. It opens even while the cluster or
+        /// the database is down, and settles numbers until the connector is closed.
+        /// </summary>
         public Task<Numbers> NumbersAsync(DbProviderFactory provider, string connectionString, Action<Exception> onError = null)
         {
             return NumbersAsync(NumberTable.Connector(provider, connectionString), onError);
         }
 
 #if NET
-        /// <summary>The same, with the provider's data source.</summary>
+        /// <summary>Returns the object that draws numbers in the database of this data source.</summary>
         public Task<Numbers> NumbersAsync(DbDataSource source, Action<Exception> onError = null)
         {
             return NumbersAsync(source.CreateConnection, onError);
         }
 
 #endif
-        /// <summary>The same, with a function that makes a new connection, open or not. The library disposes of it.</summary>
+        /// <summary>
+        /// Returns the object that draws numbers in a database. <paramref name="connect"/> makes a new connection, open or not,
+        /// and the library disposes of it.
+        /// </summary>
         public Task<Numbers> NumbersAsync(Func<DbConnection> connect, Action<Exception> onError = null)
         {
             return Client.NumbersAsync(sessions, Owner(Numbers.OwnerName), connect, onError);
         }
 
-        /// <summary>The session of the moment, for example for <c>GetAsync</c>. Do not keep it, and do not close it.</summary>
+        /// <summary>Returns the current session, for example for <c>GetAsync</c>. Do not keep it, and do not close it.</summary>
         public Task<Client> ClientAsync(CancellationToken cancellationToken = default(CancellationToken))
         {
             return sessions.LiveAsync(cancellationToken);
@@ -150,7 +160,7 @@ namespace Tranca
             sessions.Stop()?.Dispose();
         }
 
-        /// <summary>As <see cref="Dispose"/>, without holding up a thread.</summary>
+        /// <summary>Closes the connector as <see cref="Dispose"/> does, without blocking a thread.</summary>
         public Task CloseAsync()
         {
             return EndAsync();
@@ -169,7 +179,7 @@ namespace Tranca
             {
                 throw new ArgumentException("user: '" + user + "', expected at most " + UserSizeMax + " bytes");
             }
-            // With an owner of its own, the lock is not released together with an owner that has the user's name.
+            // Each call gets a new owner, so that releasing the owner with the user's name does not release this lock.
             var owner = new Owner(sessions, Invariant($"{user} (task {Interlocked.Increment(ref callCount)})").TrimStart(' ')) { IsSingleUse = true };
             var hasBegun = false;
             Func<Held, Task<T>> begin = held =>

@@ -9,7 +9,7 @@ namespace Tranca
     /// </summary>
     internal sealed class Countdown
     {
-        /// <summary>The longest time for which a call that waits leaves its countdown unread.</summary>
+        /// <summary>The longest interval between two readings of a countdown by a waiting call.</summary>
         internal const int ReadMs = 500;
         /// <summary>A longer time between two readings means that this process was stalled.</summary>
         private const int StallMs = 2 * ReadMs;

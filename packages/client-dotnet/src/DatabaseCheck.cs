@@ -9,7 +9,7 @@ using System.Threading.Tasks;
 namespace Tranca
 {
     /// <summary>
-    /// Tries on the real database what numbers in a transaction rely on. It needs no cluster, takes two connections, and deletes
+    /// Tests whether a real database behaves as drawn numbers require. It needs no cluster, takes two connections, and deletes
     /// its own rows of <c>tranca_numbers</c> at the end.
     /// </summary>
     public sealed class DatabaseCheck
@@ -29,21 +29,21 @@ namespace Tranca
             this.settler = settler;
         }
 
-        /// <summary>Prints one line for each case, and returns whether none has failed.</summary>
+        /// <summary>Runs the cases, and prints one line for each. Returns true if none has failed.</summary>
         public static Task<bool> RunAsync(DbProviderFactory provider, string connectionString, TextWriter output)
         {
             return RunAsync(NumberTable.Connector(provider, connectionString), output);
         }
 
 #if NET
-        /// <summary>The same, with the provider's data source.</summary>
+        /// <summary>Runs the cases on the database of this data source.</summary>
         public static Task<bool> RunAsync(DbDataSource source, TextWriter output)
         {
             return RunAsync(source.CreateConnection, output);
         }
 
 #endif
-        /// <summary>The same, with a function that makes a new connection.</summary>
+        /// <summary>Runs the cases with a function that makes a new connection.</summary>
         public static Task<bool> RunAsync(Func<DbConnection> connect, TextWriter output)
         {
             return NumberTable.WithoutContext(async () =>
@@ -166,7 +166,7 @@ namespace Tranca
                 }
                 catch (InvalidOperationException)
                 {
-                    // The provider itself refuses.
+                    // The provider itself has refused the statement, so the case has passed.
                     return true;
                 }
             });
@@ -191,7 +191,10 @@ namespace Tranca
             return await table.DecideAsync(settler, number);
         }
 
-        /// <summary>Draws, and runs the test with the id of the transaction. What the test does not commit is rolled back.</summary>
+        /// <summary>
+        /// Writes a number's row in a new transaction, and runs the test with the transaction's id. Then rolls back, unless the
+        /// test has committed.
+        /// </summary>
         private async Task<bool?> InTransactionAsync(Row row, Func<MarkedTransaction, Row, string, Task<bool?>> test)
         {
             var marked = new MarkedTransaction(table.Dialect, holder, null);

@@ -5,7 +5,10 @@ using System.Threading.Tasks;
 
 namespace Tranca
 {
-    /// <summary>What the client reads about a server before it writes there. A row that is written on a replica can stop its replication.</summary>
+    /// <summary>
+    /// The facts that the client reads about a database server before it writes there. A write on a replica can stop its
+    /// replication.
+    /// </summary>
     internal sealed class DatabaseServer
     {
         private readonly bool isReadOnly;
@@ -21,22 +24,27 @@ namespace Tranca
         }
 
         /// <summary>
-        /// A file of SQLite has no replica, so a read is never old. And a write on another connection fails each transaction that
-        /// has read before it. So the library reads where it would write on a server.
+        /// Returns true for SQLite, where the library reads instead of writing tombstones and marks. A file has no replica, so
+        /// a read is never stale. A write would make every other transaction fail that has already read.
         /// </summary>
         internal static bool IsFile(Dialect dialect) => dialect.Name == "sqlite";
 
-        /// <summary>Whether a read is never dirty, and leaves no transaction open on a connection that had none.</summary>
+        /// <summary>Returns true if the engine never reads uncommitted rows, and a read leaves no transaction open.</summary>
         internal static bool HasHarmlessReads(Dialect dialect) => dialect.Name.StartsWith("postgresql", StringComparison.Ordinal);
 
-        /// <summary>A read-only server may let a privileged user write.</summary>
+        /// <summary>
+        /// Throws if the server is read-only. The library must check this itself, because such a server may let a privileged
+        /// user write.
+        /// </summary>
         internal static async Task<DatabaseServer> MustBeWritableAsync(Sql sql, Dialect dialect)
         {
             var server = await OfAsync(sql, dialect).ConfigureAwait(false);
             return server.isReadOnly ? throw Mistake.ReadOnly(server.Address) : server;
         }
 
-        /// <summary>For a server that the table has not recorded.</summary>
+        /// <summary>
+        /// Throws if the server is a replica or read-only. It is called for a server that the table has not recorded yet.
+        /// </summary>
         internal static async Task MustBePrimaryAsync(Sql sql, Dialect dialect)
         {
             var server = await OfAsync(sql, dialect).ConfigureAwait(false);
@@ -44,7 +52,9 @@ namespace Tranca
             if (server.isReadOnly || replica[0] == "1") throw Mistake.Replica(server.Address);
         }
 
-        /// <summary>A server that cannot be named fails the check, because it may be another one.</summary>
+        /// <summary>
+        /// Reads a name of the server that changes with a failover. If no name can be read, the check of the table fails.
+        /// </summary>
         internal sealed class Timeline
         {
             private volatile bool isHidden;
@@ -65,7 +75,10 @@ namespace Tranca
             return new DatabaseServer(await ReadAsync(sql, dialect.Server, "0", "-", "-").ConfigureAwait(false));
         }
 
-        /// <summary>Gives <paramref name="unknown"/> if the engine has no such statement, or if this user or a hosted edition gets no answer.</summary>
+        /// <summary>
+        /// Returns the statement's first row. Returns <paramref name="unknown"/> if the engine has no such statement, or
+        /// refuses it.
+        /// </summary>
         private static async Task<string[]> ReadAsync(Sql sql, string statement, params string[] unknown)
         {
             if (statement == "") return unknown;

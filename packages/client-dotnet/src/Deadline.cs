@@ -4,16 +4,18 @@ using System.Diagnostics;
 namespace Tranca
 {
     /// <summary>
-    /// Until when the session is sure. On Linux the monotonic clock stands still while the machine sleeps. So if the wall clock
-    /// has run ahead of it, nothing is sure until the cluster has answered a later request.
+    /// The time until which the session is guaranteed. On Linux, the monotonic clock stops while the machine sleeps. So after
+    /// the wall clock has jumped ahead, nothing is guaranteed until the cluster has answered a later request.
     /// </summary>
     internal sealed class Deadline
     {
         private const int JumpMinMs = 1000;
-        /// <summary>The wall clock may only have been set: then the cluster gets this time to say that the session lives.</summary>
+        /// <summary>
+        /// The time that the cluster gets after a jump to confirm the session, because somebody may only have set the clock.
+        /// </summary>
         private const int GraceMs = 2000;
 
-        /// <summary>Tests replace it.</summary>
+        /// <summary>The wall clock. Tests replace it to imitate a sleep of the machine.</summary>
         internal static Func<DateTime> WallClock = () => DateTime.UtcNow;
 
         private readonly Stopwatch clock = Stopwatch.StartNew();
@@ -31,17 +33,20 @@ namespace Tranca
 
         internal long NowMs => clock.ElapsedMilliseconds;
 
-        /// <summary>As <see cref="NowMs"/>, with the time of sleep.</summary>
+        /// <summary>The time since the start, including the time for which the machine has slept.</summary>
         internal long ElapsedMs => Look(() => NowMs + sleptMs);
 
         internal long LeftMs => Look(() => untilMs - NowMs);
 
-        /// <summary>How often the wall clock has run ahead.</summary>
+        /// <summary>The number of times that the wall clock has jumped ahead.</summary>
         internal int Jumps => Look(() => jumps);
 
         internal bool IsProven => Look(() => provenJumps == jumps);
 
-        /// <summary>An answer counts only if there was no jump since its request was sent. Answers may come in any order.</summary>
+        /// <summary>
+        /// Moves the deadline to a later time. Returns false, and changes nothing, if the clock has jumped since the request
+        /// was sent.
+        /// </summary>
         internal bool Extend(long newMs, int jumpsAtSending, bool isFirst)
         {
             return Look(() =>

@@ -4,7 +4,7 @@ using Newtonsoft.Json.Linq;
 
 namespace Tranca
 {
-    /// <summary>What became of a number that was drawn in a transaction.</summary>
+    /// <summary>The outcome of a number that was drawn in a transaction.</summary>
     public enum Settlement
     {
         /// <summary>
@@ -27,58 +27,73 @@ namespace Tranca
         private readonly Enclosing around = Enclosing.Current;
         private volatile Settlement settlement;
         private volatile bool isUncommitted;
-        /// <summary>The transaction has ended early, perhaps by a COMMIT that the library did not see.</summary>
+        /// <summary>True if the transaction has ended early, perhaps by a COMMIT that the library did not see.</summary>
         private volatile bool isLost;
-        /// <summary>In the transaction of the draw.</summary>
+        /// <summary>Runs statements in the transaction of the draw.</summary>
         private Sql sql;
-        /// <summary><see cref="VerifyAsync"/> has found that a savepoint has taken the row back.</summary>
+        /// <summary>
+        /// True if <see cref="VerifyAsync"/> has found that a rollback to a savepoint has removed the number's row.
+        /// </summary>
         private volatile bool isUndone;
 
-        /// <summary>What is printed: the prefix and the number.</summary>
+        /// <summary>The number with its prefix, as it is printed on the document.</summary>
         public string Text { get; }
 
         /// <summary>The number without its prefix.</summary>
         public string Value => Reservation.Row.Value;
 
-        /// <summary>The year, month or day of its counter; empty if the numbers never begin again.</summary>
+        /// <summary>The year, month or day of the number's counter. Empty if the sequence never restarts.</summary>
         public string Period { get; }
 
-        /// <summary>The number was issued before and was returned, so larger numbers may be on documents already.</summary>
+        /// <summary>True if the number was issued before and returned, so larger numbers may already be on documents.</summary>
         public bool IsReissued { get; }
 
         internal BoundReservation Reservation { get; }
 
-        /// <summary>A copy, because the application may change its sequence for the next draw.</summary>
+        /// <summary>A copy of the number's sequence, because the application may change its object for the next draw.</summary>
         internal Sequence Sequence { get; }
 
-        /// <summary>Null: the server has none, or the library ends the transaction.</summary>
+        /// <summary>
+        /// The state of the server at the draw. Null if the server reports none, or if the library itself ends the transaction.
+        /// </summary>
         internal Epoch Epoch { get; set; }
 
-        /// <summary>Null: only a connection of the pool may settle the number.</summary>
+        /// <summary>The connection of the draw, if it may be used to settle the number. Otherwise null.</summary>
         internal HeldConnection Held { get; private set; }
 
-        /// <summary>A read after the reported COMMIT has not found the row. That read may have come from a replica.</summary>
+        /// <summary>True if a read after the reported COMMIT has not found the row. That read may have reached a replica.</summary>
         internal bool IsRowMissing { get; set; }
 
-        /// <summary>Whether a COMMIT that succeeds stores the row. After the verification, only an earlier savepoint could undo it.</summary>
+        /// <summary>
+        /// True if a successful COMMIT certainly stores the row: the number is verified, and was drawn outside any savepoint.
+        /// </summary>
         internal bool IsProven => IsKept != false && Epoch?.IsOutermost == true;
 
-        /// <summary>Whether the report of a COMMIT is enough to confirm the number if the table gives no answer.</summary>
+        /// <summary>
+        /// True if the caller's report of a COMMIT is enough to confirm the number while the table gives no answer.
+        /// </summary>
         internal bool IsCredible => !IsRowMissing && (IsKept != false || Epoch?.IsOutermost == true);
 
-        /// <summary>Null: no caller has reported a COMMIT.</summary>
+        /// <summary>The reported COMMIT of this number, or null if none has been reported.</summary>
         internal ReportedCommit Commit { get; set; }
 
-        /// <summary>As the database names the transaction of the draw. Null: the application has not got the number.</summary>
+        /// <summary>
+        /// The database's id of the transaction of the draw. Null if the draw has not given the number to the application.
+        /// </summary>
         internal string TransactionId { get; private set; }
 
-        /// <summary>A document may have the number without its row, so the table cannot decide.</summary>
+        /// <summary>True if a document may have the number although its row is missing, so the table cannot decide.</summary>
         internal bool IsUndecidable { get; private set; }
 
-        /// <summary>Whether a COMMIT would store the row, as found just before it. Null: the engine could not be asked.</summary>
+        /// <summary>
+        /// Whether the row was still in the transaction just before the COMMIT. Null if the engine could not be asked.
+        /// </summary>
         internal bool? IsKept { get; private set; } = false;
 
-        /// <summary>The holder knows that no COMMIT with the row has succeeded. So the number returns also after a failover.</summary>
+        /// <summary>
+        /// True if this process knows that the row was not committed. The number then returns even after a failover of the
+        /// database.
+        /// </summary>
         internal bool IsUncommitted
         {
             get { return isUncommitted && !isLost; }
@@ -98,8 +113,9 @@ namespace Tranca
         }
 
         /// <summary>
-        /// Call it just before the COMMIT of a transaction that the library has not begun. If it throws, roll back. On SQLite, on
-        /// MySQL, and on MariaDB with autocommit off, do not call it for a number that a savepoint has undone: it can throw then.
+        /// Checks that the transaction of the draw is still open. Call it just before the COMMIT of a transaction that the
+        /// library has not begun, and roll back if it throws. On SQLite, on MySQL, and on MariaDB with autocommit off, do not
+        /// call it for a number that a savepoint has undone, because it can throw then.
         /// </summary>
         /// <exception cref="TrancaException">
         /// <c>transactionLost</c>: the transaction of the draw has ended or failed. <c>notHolder</c>: an enclosing lock is lost.
@@ -138,22 +154,24 @@ namespace Tranca
         }
 
         /// <summary>
-        /// Has the database asked what happened, and reports it to the cluster. Call it after COMMIT or ROLLBACK, also if they
-        /// failed. It waits at most 5 s, and 1 s for a connection. It never throws, and may be called again. Without this call
+        /// Looks the number up in the database, and confirms or returns it. Call it after COMMIT or ROLLBACK, even if they have
+        /// failed. It waits at most 5 s, and 1 s for a connection. It never throws, and may be called again. Without this call,
         /// the number is settled about ten seconds after the draw.
         /// </summary>
         public async Task<Settlement> SettleAsync()
         {
             await settler.SettleAsync(this).ConfigureAwait(false);
-            // The caller may hold the last connection of the pool. The settler still looks for the row.
+            // The caller may hold the last connection of the pool, so trust its report of the COMMIT. The settler still looks
+            // for the row.
             var isKnown = Commit != null && !Commit.Done.IsCompleted && IsCredible;
             return isKnown && IsOpen ? Settlement.Confirmed : settlement;
         }
 
         /// <summary>
-        /// As <see cref="SettleAsync()"/>. The argument says whether the outermost COMMIT has succeeded, whatever savepoints did.
-        /// With true, the number returns only if the table proves that its row was undone. With false, it returns even if the database
-        /// may have lost a COMMIT. If the connection of the draw is still open, this call may use it: no other thread may do so meanwhile.
+        /// Settles the number as <see cref="SettleAsync()"/> does. <paramref name="committed"/> says whether the outermost COMMIT
+        /// has succeeded, whatever savepoints did. With true, the number returns only if the table proves that its row was
+        /// undone. With false, it returns even if the database may have lost a COMMIT. This call may use the connection of the
+        /// draw, so no other thread may use it meanwhile.
         /// </summary>
         public Task<Settlement> SettleAsync(bool committed)
         {
@@ -161,13 +179,13 @@ namespace Tranca
             return SettleAsync();
         }
 
-        /// <summary>As <see cref="SettleAsync(bool)"/>, without the wait for the pool and the cluster.</summary>
+        /// <summary>Reports whether the COMMIT has succeeded, and settles the number in the background.</summary>
         public void SettleLater(bool committed)
         {
             NoteEnd(committed, false);
         }
 
-        /// <summary>As <see cref="SettleAsync()"/>, without the wait.</summary>
+        /// <summary>Looks the number up in the database, and settles it, in the background.</summary>
         public void SettleLater()
         {
             if (IsOpen) settler.SettleLater(this);
@@ -177,7 +195,7 @@ namespace Tranca
 
         private void NoteEnd(bool committed, bool isWaiting)
         {
-            // Nothing takes the report of a COMMIT back.
+            // Once a COMMIT has been reported, later reports are ignored.
             if (Commit != null) return;
             var isRepeated = isUncommitted;
             IsUncommitted = !committed || isUndone;
@@ -204,7 +222,9 @@ namespace Tranca
             settlement = outcome == Outcome.Used ? Settlement.Confirmed : Settlement.Returned;
         }
 
-        /// <summary>After the transaction was lost. Returns a sentence about the number.</summary>
+        /// <summary>
+        /// Puts the number of a lost transaction in doubt, unless its row exists. Returns a sentence for the error message.
+        /// </summary>
         internal async Task<string> KeepInDoubtAsync()
         {
             isLost = true;
@@ -214,12 +234,14 @@ namespace Tranca
             }
             catch (Exception error) when (Sql.IsFailure(error))
             {
-                // Nothing says that it has committed.
+                // The row cannot be read, so the number goes into doubt.
             }
             return await DepartAsync().ConfigureAwait(false);
         }
 
-        /// <summary>Has the cluster keep the number in doubt, whatever the table says. Returns a sentence about the number.</summary>
+        /// <summary>
+        /// Puts the number in doubt at the cluster, whatever the table says. Returns a sentence for the error message.
+        /// </summary>
         internal async Task<string> DepartAsync()
         {
             isLost = true;

@@ -12,7 +12,7 @@ namespace Tranca
     public sealed class DrawnNumbers : IReadOnlyList<DrawnNumbers.Entry>
     {
         private readonly List<Entry> entries;
-        /// <summary>One number of each statement. The others are its companions.</summary>
+        /// <summary>The last number of each INSERT. The other numbers of that statement share its outcome.</summary>
         private readonly List<DrawnNumber> blocks;
 
         internal DrawnNumbers(IEnumerable<DrawnNumber> numbers, List<DrawnNumber> blocks)
@@ -21,18 +21,21 @@ namespace Tranca
             this.blocks = blocks;
         }
 
-        /// <summary>How many numbers there are.</summary>
+        /// <summary>The count of drawn numbers.</summary>
         public int Count => entries.Count;
 
-        /// <summary>Numbers that were returned come first.</summary>
+        /// <summary>The number at this position. Numbers that are issued again come first.</summary>
         public Entry this[int index] => entries[index];
 
-        /// <summary>Goes through the numbers.</summary>
+        /// <summary>Enumerates the numbers.</summary>
         public IEnumerator<Entry> GetEnumerator() => entries.GetEnumerator();
 
         IEnumerator IEnumerable.GetEnumerator() => GetEnumerator();
 
-        /// <summary>As <see cref="DrawnNumber.VerifyAsync"/>.</summary>
+        /// <summary>
+        /// Checks that the transaction is still open, as <see cref="DrawnNumber.VerifyAsync"/> does. Call it just before the
+        /// COMMIT.
+        /// </summary>
         public async Task VerifyAsync()
         {
             TrancaException failure = null;
@@ -44,14 +47,17 @@ namespace Tranca
                 }
                 catch (TrancaException error)
                 {
-                    // The others must stay in doubt too.
+                    // Verify the other blocks before throwing, because they must go into doubt too.
                     failure = failure ?? error;
                 }
             }
             if (failure != null) throw failure;
         }
 
-        /// <summary>As <see cref="DrawnNumber.SettleAsync(bool)"/>. Null: the table decides.</summary>
+        /// <summary>
+        /// Confirms or returns all numbers. <paramref name="committed"/> says whether the COMMIT has succeeded; with null, the
+        /// table decides.
+        /// </summary>
         public async Task<Settlement> SettleAsync(bool? committed = null)
         {
             var each = blocks.Select(block => committed == null ? block.SettleAsync() : block.SettleAsync(committed.Value));
@@ -60,7 +66,7 @@ namespace Tranca
             return results.Count == 1 ? results[0] : Settlement.Pending;
         }
 
-        /// <summary>As <see cref="SettleAsync"/>, without the wait.</summary>
+        /// <summary>Settles the numbers as <see cref="SettleAsync"/> does, in the background.</summary>
         public void SettleLater(bool? committed = null)
         {
             foreach (var block in blocks)
@@ -80,16 +86,16 @@ namespace Tranca
                 this.number = number;
             }
 
-            /// <summary>What is printed: the prefix and the number.</summary>
+            /// <summary>The number with its prefix, as it is printed on the document.</summary>
             public string Text => number.Text;
 
             /// <summary>The number without its prefix.</summary>
             public string Value => number.Value;
 
-            /// <summary>The year, month or day of its counter; empty if the numbers never begin again.</summary>
+            /// <summary>The year, month or day of the number's counter. Empty if the sequence never restarts.</summary>
             public string Period => number.Period;
 
-            /// <summary>The number was issued before and was returned, so larger numbers may be on documents already.</summary>
+            /// <summary>True if the number was issued before and returned, so larger numbers may already be on documents.</summary>
             public bool IsReissued => number.IsReissued;
         }
     }

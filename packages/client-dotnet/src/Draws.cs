@@ -10,7 +10,7 @@ namespace Tranca
     /// <summary>The draws of one transaction. They take turns, because a connection runs one command at a time.</summary>
     internal sealed class Draws
     {
-        /// <summary>How many numbers that are on documents already one draw passes over.</summary>
+        /// <summary>The limit on numbers that one draw skips because documents already have them.</summary>
         private const int SkipsMax = 10000;
         private const int CountMax = 10000;
 
@@ -20,13 +20,18 @@ namespace Tranca
         private readonly SemaphoreSlim turn = new SemaphoreSlim(1);
         private volatile bool isClosed;
 
-        /// <summary>The numbers that somebody must settle, also those whose rows could not be written.</summary>
+        /// <summary>
+        /// All numbers that must be settled after the transaction, including those whose rows could not be written.
+        /// </summary>
         internal List<DrawnNumber> Reserved { get; } = new List<DrawnNumber>();
 
-        /// <summary>The numbers that the application has got.</summary>
+        /// <summary>The numbers that were given to the application.</summary>
         internal IEnumerable<DrawnNumber> Drawn => Reserved.Where(number => number.TransactionId != null);
 
-        /// <summary>For a transaction whose end the library does not see.</summary>
+        /// <summary>
+        /// True if the application ends the transaction. Each draw then reads the <see cref="Epoch"/>, to explain a missing row
+        /// later.
+        /// </summary>
         internal bool ReadsEpoch { get; set; }
 
         internal bool IsOpen => !isClosed;
@@ -55,7 +60,10 @@ namespace Tranca
             return new DrawnNumbers(await DrawAsync(owner, sequence, count, blocks, cancellation).ConfigureAwait(false), blocks);
         }
 
-        /// <summary>A draw that the work did not wait for must not write its row after the end, where it would commit alone.</summary>
+        /// <summary>
+        /// Waits for the running draw, and refuses later ones. A row that was written after the end would commit without its
+        /// document.
+        /// </summary>
         internal async Task CloseAsync()
         {
             isClosed = true;
@@ -64,8 +72,8 @@ namespace Tranca
         }
 
         /// <summary>
-        /// Draws all of the numbers or none. No savepoint and no failover parts the rows of one statement. So <paramref name="blocks"/>
-        /// gets only the last number of each, and the others are its companions.
+        /// Draws all of the numbers or none. The rows of one INSERT share their outcome, so <paramref name="blocks"/> gets only
+        /// the last number of each INSERT, with the others as its companions.
         /// </summary>
         private async Task<List<DrawnNumber>> DrawAsync(
             Owner owner, Sequence sequence, int count, List<DrawnNumber> blocks, CancellationToken cancellation)
@@ -107,7 +115,8 @@ namespace Tranca
                         throw;
                     }
                     var id = use.Item1;
-                    // Emergency mode, or a cluster before its restore, has used them; or this process slept and was shut out.
+                    // No row was written, so skip these numbers. They were used in emergency mode or before a restore of the
+                    // cluster, or another client has returned them while this process was paused.
                     skips = id == null ? skips + reserved.Count : 0;
                     if (id == null) continue;
                     if (id != (transactionId = transactionId ?? id)) throw Mistake.TransactionLost();
@@ -119,7 +128,7 @@ namespace Tranca
                     Reserved.AddRange(written[false].Concat(new[] { last }));
                     last.Epoch = use.Item2;
                     blocks.Add(last);
-                    // Midnight does not divide the numbers of one call.
+                    // Keep all numbers of one call in the same period, even across midnight.
                     if (!string.IsNullOrEmpty(last.Period)) sequence = sequence.In(last.Period);
                     numbers.AddRange(written[true]);
                 }
@@ -138,7 +147,10 @@ namespace Tranca
             }
         }
 
-        /// <summary>No table can decide about these numbers, and none has to: they have no rows, and the application never got them.</summary>
+        /// <summary>
+        /// Returns numbers whose rows the database has refused. The table need not be asked, because the application never got
+        /// them.
+        /// </summary>
         private Task GiveBackAsync(List<DrawnNumber> numbers)
         {
             Reserved.RemoveRange(Reserved.Count - numbers.Count, numbers.Count);
@@ -149,7 +161,7 @@ namespace Tranca
             return settler.ReportKnownAsync(last, Outcome.Aborted);
         }
 
-        /// <summary>The application may swallow the error of the draw and commit.</summary>
+        /// <summary>Deletes the rows of a failed draw, because the application may swallow the error and commit.</summary>
         private async Task TakeBackAsync(Sql sql, BoundReservation block)
         {
             try
@@ -158,7 +170,7 @@ namespace Tranca
             }
             catch (Exception error) when (Sql.IsFailure(error))
             {
-                // A transaction that takes no DELETE takes no COMMIT either.
+                // A transaction that refuses the DELETE cannot commit either.
             }
         }
     }

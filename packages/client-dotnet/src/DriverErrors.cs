@@ -8,23 +8,30 @@ using System.Text.RegularExpressions;
 
 namespace Tranca
 {
-    /// <summary>What an error of a provider says. Providers have no common field for its code, and none of them is a dependency.</summary>
+    /// <summary>
+    /// Classifies the errors of ADO.NET providers. It uses reflection, because the providers have no common field for the code.
+    /// </summary>
     internal static class DriverErrors
     {
         private const int CausesMax = 8;
         private const string SqliteReadOnly = "8";
-        /// <summary>SQLite has no code for a missing table, and some wrappers keep only the message.</summary>
+        /// <summary>
+        /// Matches the message about a missing table. SQLite has no code for it, and some wrappers keep only the message.
+        /// </summary>
         private const string NoTable = "42P01|42S02|tranca_numbers' doesn't exist|no such table|Invalid object name|ORA-00942";
-        /// <summary>The providers of SQLite agree only on the text.</summary>
+        /// <summary>SQLite's message for a violated unique key. Its providers use different codes for that.</summary>
         private const string DuplicateKey = "UNIQUE constraint failed";
         /// <summary>
-        /// The SQL states of a server that is down, starting or full, and the numbers of MySQL's and SQL Server's providers for it. The
-        /// state 08004, a refused sign-in, is not among them.
+        /// Matches the SQL states, and the error numbers of MySQL and SQL Server, for a server that is down, starting or full.
+        /// It leaves out 08004, which is a refused sign-in.
         /// </summary>
         private const string Unreachable = "^(08(?!004)...|57P0[123]|53300|1042|200[23]|-2|53|258|1006[01]|11001)$";
         private const string Credentials = @"(?i)(?<=//)\S*@|(password|pwd)\s*=.*";
 
-        /// <summary>Whether the database has answered that it takes no such write. It then has no row of it, and holds no lock.</summary>
+        /// <summary>
+        /// Returns true if the database has refused a write, for example because it is read-only. The write has then left no
+        /// row and no lock.
+        /// </summary>
         internal static bool IsWriteRefused(Exception error, Dialect dialect)
         {
             return LayersOf(error).OfType<DbException>()
@@ -39,13 +46,16 @@ namespace Tranca
                 .Any(code => Regex.IsMatch(Sql.Text(code), Unreachable)));
         }
 
-        /// <summary>Whether InnoDB refuses a read because the table is younger than the snapshot. So that transaction has lasted.</summary>
+        /// <summary>
+        /// Returns true if InnoDB has refused a read because the table is newer than the snapshot. That proves that the
+        /// transaction is still open.
+        /// </summary>
         internal static bool IsTableTooNew(Exception error, Dialect dialect)
         {
             return LayersOf(error).OfType<DbException>().Any(one => CodesOf(one, dialect).Intersect(ErrorCodes.TableTooNew).Any());
         }
 
-        /// <summary>What the database says about a violated unique key. Empty: the error is another one.</summary>
+        /// <summary>Returns the database's message about a violated unique key, or an empty text for any other error.</summary>
         internal static string ViolationOf(Exception error, Dialect dialect)
         {
             var violation = LayersOf(error).OfType<DbException>()
@@ -59,13 +69,15 @@ namespace Tranca
             return Regex.Replace(Regex.Replace(LayersOf(error).Last().Message, Credentials, ""), @"\s+", " ").Trim();
         }
 
-        /// <summary>A framework may have wrapped the provider's error.</summary>
+        /// <summary>Returns the error and its inner errors, because a framework may have wrapped the provider's error.</summary>
         private static IEnumerable<Exception> LayersOf(Exception error)
         {
             for (var count = 0; error != null && count < CausesMax; count++, error = error.InnerException) yield return error;
         }
 
-        /// <summary>ODBC and OLE DB have the codes in a list of errors.</summary>
+        /// <summary>
+        /// Returns the objects that may have an error code: the error itself, and the list of errors of ODBC and OLE DB.
+        /// </summary>
         private static IEnumerable<object> SourcesOf(Exception error)
         {
             return ValuesOf(error, "Errors").OfType<IEnumerable>().SelectMany(list => list.Cast<object>()).Concat(new[] { error });

@@ -6,8 +6,8 @@ using Newtonsoft.Json.Linq;
 namespace Tranca
 {
     /// <summary>
-    /// For the tests of an application: a new namespace on a real member, which has a sample license for the product 4000. The first
-    /// one runs <c>tranca dev --temporary</c> from the PATH. That member ends with this process.
+    /// A new namespace on a real member, for the tests of an application. The member has a sample license for the product 4000.
+    /// The first object runs <c>tranca dev --temporary</c> from the PATH, and that member ends with this process.
     /// </summary>
     /// <example><code>
     /// var empty = new EmptyNamespace();
@@ -18,14 +18,13 @@ namespace Tranca
         private const int OwnMembersMax = 8;
         private static readonly Lazy<TemporaryMember> Shared = new Lazy<TemporaryMember>(() => new TemporaryMember());
         /// <summary>
-        /// The running members (server processes) that each serve a single test namespace. The list keeps their objects from
-        /// being garbage-collected, which would end the processes.
+        /// The members that each serve one test namespace. The list keeps them from being garbage-collected, which would end
+        /// their processes.
         /// </summary>
         private static readonly List<TemporaryMember> OwnMembers = new List<TemporaryMember>();
 
         /// <summary>
-        /// The server process that serves only this test namespace. Null if the namespace uses the process that all
-        /// tests share.
+        /// The member that serves only this namespace. Null if the namespace uses the member that all tests share.
         /// </summary>
         private readonly TemporaryMember own;
 
@@ -88,8 +87,8 @@ namespace Tranca
         }
 
         /// <summary>
-        /// Stops the server process that was started for this test namespace alone, if the namespace was created with
-        /// its own licensed products or date. The server process that all other tests share keeps running.
+        /// Stops the member that was started for this namespace alone, if there is one. The member that all tests share keeps
+        /// running.
         /// </summary>
         public void Dispose()
         {

@@ -16,7 +16,10 @@ namespace Tranca
 
         private readonly Held[] locks;
         private readonly Draws[] transactions;
-        /// <summary>The id of the ambient transaction that a call with <see cref="LockScope.None"/> has left behind.</summary>
+        /// <summary>
+        /// The id of the ambient transaction that does not count here, because an enclosing call has passed
+        /// <see cref="LockScope.None"/>.
+        /// </summary>
         private readonly string ignoredAmbient;
 
         private Enclosing(Held[] locks, Draws[] transactions, string ignoredAmbient, LateConfirmations confirmations = null)
@@ -38,7 +41,10 @@ namespace Tranca
         /// <summary>The transactions of <c>Numbers.TransactionAsync</c> whose work still runs.</summary>
         internal Draws[] Transactions => transactions.Where(draws => draws.IsOpen).ToArray();
 
-        /// <summary>Read it before the first <c>await</c>, because an ambient transaction may belong to the calling thread.</summary>
+        /// <summary>
+        /// True inside a transaction. Read it before the first <c>await</c>, because an ambient transaction may belong to the
+        /// calling thread.
+        /// </summary>
         internal bool IsInTransaction => Transactions.Length > 0 || (AmbientId() ?? ignoredAmbient) != ignoredAmbient;
 
         /// <summary>Returns what encloses a lock call with these options.</summary>
@@ -62,7 +68,10 @@ namespace Tranca
             Inherited.Value = new Enclosing(Locks, Transactions.Append(draws).ToArray(), ignoredAmbient, Confirmations);
         }
 
-        /// <summary>Throws if a block still runs, here or around the caller, although another call may have got its lock.</summary>
+        /// <summary>
+        /// Throws if an enclosing lock is lost while its work still runs. It checks the locks of this object and those of the
+        /// caller.
+        /// </summary>
         internal void ThrowIfLockLost()
         {
             // IsOpen is read last, so that a block that ends at this moment does not count as lost.

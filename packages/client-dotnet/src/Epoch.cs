@@ -3,21 +3,21 @@ using System.Linq;
 namespace Tranca
 {
     /// <summary>
-    /// What a draw learns of its server and its transaction. A row that is missing after a COMMIT was undone by a savepoint, or the
-    /// database has lost it. The epoch tells the two apart.
+    /// The state of the database server and the transaction at a draw. If a row is missing after a COMMIT, the epoch shows
+    /// whether a savepoint has undone the row or the database may have lost it.
     /// </summary>
     internal sealed class Epoch
     {
-        /// <summary>The epoch follows the four columns of the place.</summary>
+        /// <summary>The index of the epoch in a result row, after the four columns of the <see cref="Place"/>.</summary>
         private const int Column = 4;
 
-        /// <summary>The server and its start.</summary>
+        /// <summary>A text that names the server and the time of its start.</summary>
         private readonly string server;
         private readonly long clockUs;
         /// <summary>A text that changes when a whole transaction rolls back, or "-".</summary>
         private readonly string rollbacks;
 
-        /// <summary>No savepoint can undo the row, so it commits if its transaction does.</summary>
+        /// <summary>True if the row was written outside any savepoint, and so commits if its transaction does.</summary>
         internal bool IsOutermost { get; }
 
         internal bool CountsRollbacks => rollbacks != "-";
@@ -30,7 +30,7 @@ namespace Tranca
             IsOutermost = words[3] == "1";
         }
 
-        /// <summary>Parses a row of <see cref="Dialect.Epoch"/>. Null: the server has left a word out.</summary>
+        /// <summary>Parses a row of <see cref="Dialect.Epoch"/>. Returns null if the server has left out a part.</summary>
         internal static Epoch Of(object[] columns)
         {
             var words = Sql.Text(columns.ElementAtOrDefault(Column) ?? "").Split(' ');

@@ -7,10 +7,10 @@ namespace Tranca
     /// <summary>The base of all errors of this library. <see cref="Code"/> stays the same in every version.</summary>
     public class TrancaException : Exception
     {
-        /// <summary>The word of the protocol: <c>held</c>, <c>exhausted</c>, <c>sessionLost</c>, <c>closed</c>.</summary>
+        /// <summary>The cause, for programs, such as <c>held</c>, <c>exhausted</c>, <c>sessionLost</c> or <c>closed</c>.</summary>
         public string Code { get; }
 
-        /// <summary>If no gateway has answered in time: what each address has said last.</summary>
+        /// <summary>The last answer or failure of each address, if no gateway has answered in time.</summary>
         public IReadOnlyDictionary<string, string> Addresses { get; internal set; } = new Dictionary<string, string>();
 
         internal TrancaException(string code, string message, Exception cause = null) : base(message, cause)
@@ -30,10 +30,10 @@ namespace Tranca
     /// </summary>
     public sealed class RefusedException : TrancaException
     {
-        /// <summary>The whole answer: the holders, the rule, or the field that is wrong.</summary>
+        /// <summary>The gateway's whole answer, which names the holders, the rule or the wrong field.</summary>
         public JObject Problem { get; }
 
-        /// <summary>With this short text the user can read more about a license that was refused; null: there is none.</summary>
+        /// <summary>The ticket with which the user can look up why a license was refused, or null.</summary>
         public string Ticket => (string)Problem["ticket"];
 
         internal RefusedException(JObject problem)
@@ -42,7 +42,7 @@ namespace Tranca
             Problem = problem;
         }
 
-        /// <summary>A refusal that needs no question to the cluster.</summary>
+        /// <summary>Returns a refusal that the library decides itself, without asking the cluster.</summary>
         internal static RefusedException Local(string code, string detail)
         {
             return new RefusedException(new JObject { ["type"] = code, ["detail"] = detail });

@@ -9,7 +9,10 @@ using System.Threading.Tasks;
 
 namespace Tranca
 {
-    /// <summary>Which address is asked now, and what each one has answered last. Each address of a name has its turn.</summary>
+    /// <summary>
+    /// Chooses the gateway for each request, and records the last failure of each address. It tries every IP address of a host
+    /// name.
+    /// </summary>
     internal sealed class Gateways : IDisposable
     {
         private const int AddressesMax = 16;
@@ -21,16 +24,19 @@ namespace Tranca
         /// </summary>
         private const int LeaveMs = 3000;
 
-        /// <summary>Tests replace it.</summary>
+        /// <summary>Resolves a host name. Tests replace it.</summary>
         internal static Func<string, IPAddress[]> Resolver = Dns.GetHostAddresses;
 
-        /// <summary>All clients with the same gateways share a mark, so a new session shows what a lost one has seen.</summary>
+        /// <summary>
+        /// The last mark for each list of gateways. All sessions of the process share it, so a new session shows the mark of a
+        /// lost one.
+        /// </summary>
         private static readonly ConcurrentDictionary<string, string> Marks = new ConcurrentDictionary<string, string>();
 
         private readonly Uri[] all;
         private readonly string markKey;
         private readonly HttpMessageHandler given;
-        /// <summary>Tells whether there is a proxy.</summary>
+        /// <summary>A handler that is only inspected, to find out whether requests go through a proxy.</summary>
         private readonly HttpMessageHandler probe;
         private readonly TlsFiles files;
         private readonly HashSet<Line> lines = new HashSet<Line>();
@@ -41,7 +47,7 @@ namespace Tranca
         private Line current;
         private bool isDisposed;
 
-        /// <summary>Even a blocking request may wait for the thread pool.</summary>
+        /// <summary>True if even a blocking request needs the thread pool.</summary>
         internal bool NeedsPool { get; }
 
         internal Dictionary<string, string> Answers
@@ -73,7 +79,10 @@ namespace Tranca
             NeedsPool = all.Any(gateway => BlockingHttp.For(gateway, probe) == null);
         }
 
-        /// <summary>Give the line back with <see cref="Return"/>. Null: this gateway has failed already.</summary>
+        /// <summary>
+        /// Returns the connections to the current gateway, or null if it cannot be used. Pass the result to
+        /// <see cref="Return"/> afterwards.
+        /// </summary>
         internal async Task<Line> TakeAsync(bool blocks, int limitMs)
         {
             int asked;
@@ -109,8 +118,8 @@ namespace Tranca
         }
 
         /// <summary>
-        /// <paramref name="failure"/>: what it has said in place of an answer; null: it has answered. An attempt that
-        /// <paramref name="wasCutShort"/> by the caller's deadline says less than the one before.
+        /// Ends the use of a line. If <paramref name="failure"/> is not null, later requests go to the next address. The
+        /// failure of an attempt that <paramref name="wasCutShort"/> does not replace the recorded one, which says more.
         /// </summary>
         internal void Return(Line line, string failure, bool wasCutShort)
         {
@@ -119,19 +128,19 @@ namespace Tranca
                 line.Users--;
                 if (failure == null) answers.Remove(line.ToString());
                 else if (!wasCutShort || !answers.ContainsKey(line.ToString())) Note(line.ToString(), failure);
-                // Others may have left it already.
+                // Advance only once, even if several requests fail on the same line.
                 if (failure != null && line == current) Advance();
                 MaybeClose(line);
             }
         }
 
-        /// <summary>The next request gets a new connection.</summary>
+        /// <summary>Makes the next request use a new connection.</summary>
         internal void Reconnect()
         {
             lock (lines) Replace(null);
         }
 
-        /// <summary>Requests that are on their way fail.</summary>
+        /// <summary>Closes all connections, which makes their open requests fail.</summary>
         public void Dispose()
         {
             Line[] open;
@@ -156,7 +165,7 @@ namespace Tranca
             }
             catch (IOException) when (current != null)
             {
-                // The files are half replaced, and the old certificate still works.
+                // The certificate files are being replaced. Keep the old connections, whose certificate still works.
             }
             current.Stamp = stamp;
         }
@@ -199,7 +208,8 @@ namespace Tranca
             }
             var found = (await resolving.ConfigureAwait(false)).Distinct().Take(AddressesMax).Select(one => Line.At(gateway, one))
                 .ToArray();
-            // A proxy may be passed by for the name, and not for its addresses.
+            // Use the single addresses only if no proxy applies to them. A proxy's exceptions may list the name and not its
+            // addresses.
             return found.Length > 1 && found.All(one => BlockingHttp.IsDirect(one, probe)) ? found : new[] { gateway };
         }
     }

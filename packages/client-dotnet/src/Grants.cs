@@ -8,7 +8,10 @@ using Newtonsoft.Json.Linq;
 
 namespace Tranca
 {
-    /// <summary>Asks for what can be given back, and sees to it that a caller that has left holds nothing.</summary>
+    /// <summary>
+    /// Requests and releases locks, permits, licenses and numbers. If a call is canceled, it releases whatever the call is
+    /// still granted.
+    /// </summary>
     internal sealed class Grants
     {
         private const int PauseMinMs = 20;
@@ -16,7 +19,7 @@ namespace Tranca
 
         private readonly Caller caller;
         private readonly object gate = new object();
-        /// <summary>The releases that nobody waits for. It never fails.</summary>
+        /// <summary>The releases that run in the background. This task never fails.</summary>
         private Task releases = Task.CompletedTask;
 
         internal Holdings Holdings { get; }
@@ -31,7 +34,8 @@ namespace Tranca
         }
 
         /// <summary>
-        /// Call it before a request for a grant is sent. The function takes the answer, and watches the grant from then on.
+        /// Returns a function that records a grant from its answer, and watches it for a loss. Call this before the request is
+        /// sent.
         /// </summary>
         internal Func<JObject, Holding> Expect(string operation, string owner, JObject asked)
         {
@@ -46,7 +50,10 @@ namespace Tranca
             };
         }
 
-        /// <summary><paramref name="undo"/> makes the request that gives a result back.</summary>
+        /// <summary>
+        /// Sends a request for a grant. After a cancellation, <paramref name="undo"/> builds the request that releases a late
+        /// grant.
+        /// </summary>
         internal async Task<JObject> TakeAsync(Request request, Func<JObject, Request> undo, CancellationToken cancellation)
         {
             caller.Outage?.ThrowIfDown(caller);
@@ -71,8 +78,8 @@ namespace Tranca
         }
 
         /// <summary>
-        /// Waits for the answer, unless this pool thread would wait for another one. Then later requests for a grant wait for
-        /// it instead, so that this program never finds held what it has given back.
+        /// Sends a release, and blocks until its answer comes. A pool thread that would need another pool thread does not
+        /// block. Later requests for a grant then wait for the release, so that they do not overtake it.
         /// </summary>
         internal void GiveBack(Request release)
         {
@@ -87,7 +94,7 @@ namespace Tranca
             }
         }
 
-        /// <summary>The names of which the answer says that the owner had nothing before.</summary>
+        /// <summary>Returns the names that the owner did not hold before this grant, according to the answer.</summary>
         private static IEnumerable<string> FreshOf(Holding holding, JObject asked, JObject result)
         {
             if (holding.Kind == "lock" && !holding.IsOfCall)
@@ -97,14 +104,17 @@ namespace Tranca
             return holding.Entries.Keys.Where(name => holding.Kind == "semaphore" && (int?)result["held"] == ((int?)asked["permits"] ?? 1));
         }
 
-        /// <summary>The request goes on without its caller, because only its answer says whether something was granted.</summary>
+        /// <summary>Waits for the answer to a canceled request, and releases what it has granted.</summary>
         private async Task AbandonAsync(Request request, Task<JObject> answer, Func<JObject, Request> undo)
         {
             if (request.Waits) _ = Quietly(LeaveQueueAsync(request, answer));
             await caller.SendAsync(undo(await answer.ConfigureAwait(false))).ConfigureAwait(false);
         }
 
-        /// <summary>It asks until the request has its answer, because it may overtake the request.</summary>
+        /// <summary>
+        /// Cancels a waiting request at the cluster. It repeats that until the request has its answer, because the cancellation
+        /// may arrive first.
+        /// </summary>
         private async Task LeaveQueueAsync(Request request, Task answer)
         {
             var cancel = new Request(HttpMethod.Delete, "/v1/requests/" + request.Key);
@@ -143,7 +153,7 @@ namespace Tranca
             }
             catch (Exception)
             {
-                // Nobody waits for it. After a refusal nothing is held, and the end of the session gives back everything.
+                // Ignore the error. After a refusal nothing is held, and the end of the session releases everything.
             }
         }
     }

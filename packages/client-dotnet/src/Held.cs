@@ -6,40 +6,48 @@ using Newtonsoft.Json.Linq;
 
 namespace Tranca
 {
-    /// <summary>Locks, permits, a code or units of a license, until they are given back or lost.</summary>
+    /// <summary>A grant of locks, permits, a code or license units. It lasts until it is released or lost.</summary>
     public sealed partial class Held : IDisposable
     {
         private readonly Owner owner;
         /// <summary>
-        /// The session's object that releases this grant. Null for a lock that has made no request, because its names are
-        /// borrowed or it has none.
+        /// The object that releases this grant. Null for a lock that has sent no request, because it has only borrowed names or
+        /// none.
         /// </summary>
         private readonly Grants grants;
         private readonly Holding holding;
         private readonly string operation;
         private readonly JObject fields;
-        /// <summary>Every attempt has the same key, so the cluster executes only one.</summary>
+        /// <summary>
+        /// The request that releases this grant. Every attempt reuses it with its key, so the cluster executes it once.
+        /// </summary>
         private Request release;
-        /// <summary>The latest downgrade. A request that overtook it would name the wrong mode.</summary>
+        /// <summary>The latest downgrade. A release waits for it, because the release must name the lock's current mode.</summary>
         private Task downgrading = Task.CompletedTask;
         private volatile bool isSplit;
         private Task releasing;
 
-        /// <summary>Larger than all earlier ones: store it with the data that is protected, and refuse smaller ones there.</summary>
+        /// <summary>
+        /// The fencing token, which is larger than all earlier ones. Store it with the protected data, and refuse smaller
+        /// tokens there.
+        /// </summary>
         public long Token => Used.Max(held => held.OwnToken);
 
         /// <summary>The whole answer of the cluster.</summary>
         public JObject Result { get; }
 
-        /// <summary>False once it is given back or lost, and while the session is not sure, as after a sleep of the machine.</summary>
+        /// <summary>
+        /// True while the grant is held. False after its release or loss, and while the session is not guaranteed, as after a
+        /// sleep of the machine.
+        /// </summary>
         public bool IsHeld => IsOpen && Used.All(held => held.grants?.Holdings.IsHeld(held.holding) ?? true);
 
-        /// <summary>Canceled at once when it is lost, not when it is given back. Pass it to the work.</summary>
+        /// <summary>A token that is canceled as soon as the grant is lost, but not by its release. Pass it to the work.</summary>
         public CancellationToken Lost => lenders.Length == 0 ? OwnLost : JoinedLost();
 
         /// <summary>
-        /// <c>forced</c>, <c>idle</c>, <c>excluded</c>, <c>expired</c>, <c>ownerReleased</c>, <c>sessionLost</c>, <c>closed</c>
-        /// or <c>unknown</c>. Null: it is not lost.
+        /// The reason for the loss: <c>forced</c>, <c>idle</c>, <c>excluded</c>, <c>expired</c>, <c>ownerReleased</c>,
+        /// <c>sessionLost</c>, <c>closed</c> or <c>unknown</c>. Null while the grant is not lost.
         /// </summary>
         public string LossReason => Used.Select(held => held.holding.LossReason).FirstOrDefault(reason => reason != null);
 
@@ -54,7 +62,10 @@ namespace Tranca
 
         private CancellationToken OwnLost => grants?.Holdings.TokenOf(holding) ?? CancellationToken.None;
 
-        /// <summary><paramref name="operation"/> has asked for it with the fields <paramref name="asked"/>.</summary>
+        /// <summary>
+        /// Wraps the <paramref name="result"/> of an <paramref name="operation"/> that was sent with the fields
+        /// <paramref name="asked"/>.
+        /// </summary>
         internal Held(Owner owner, Grants grants, Holding holding, string operation, JObject asked, JObject result)
         {
             this.owner = owner;
@@ -66,7 +77,7 @@ namespace Tranca
             isShared = (string)fields["mode"] == "shared";
         }
 
-        /// <summary>Returns a lock without names of its own. It sends no request.</summary>
+        /// <summary>Returns a lock that has no names, and sends no request.</summary>
         internal static Held Nothing(Owner owner)
         {
             var asked = new JObject { ["locks"] = new JArray() };
@@ -75,8 +86,8 @@ namespace Tranca
         }
 
         /// <summary>
-        /// An exclusive lock becomes shared: others read as well, and nobody gets in between. A re-entrant name stays exclusive
-        /// while the owner has another exclusive lock on it. The names of <see cref="LockOptions.Within"/> do not change.
+        /// Makes an exclusive lock shared, without letting another writer in between. A re-entrant name stays exclusive while
+        /// the owner has another exclusive lock on it. The names of <see cref="LockOptions.Within"/> do not change.
         /// </summary>
         public Task DowngradeAsync()
         {
@@ -91,7 +102,7 @@ namespace Tranca
             lock (fields) return downgrading = DowngradeAfterAsync(downgrading, !IsOpen);
         }
 
-        /// <summary>A license is still in use: its idle time begins again.</summary>
+        /// <summary>Tells the cluster that the license is still in use, which restarts its idle time.</summary>
         public Task RenewAsync()
         {
             if (operation != "license.checkout") throw new InvalidOperationException("Only a license can be renewed.");
@@ -99,8 +110,9 @@ namespace Tranca
         }
 
         /// <summary>
-        /// Gives it back, once. A second call waits for the first one, and tries again if that has failed. After the client was
-        /// closed, it does nothing. <see cref="SessionLostException"/>: it may have been somebody else's by now.
+        /// Releases the grant. A second call waits for the first one, and retries if that has failed. After the client was
+        /// closed, it does nothing. It throws <see cref="SessionLostException"/> if the grant may already have belonged to
+        /// another holder.
         /// </summary>
         public Task ReleaseAsync()
         {
@@ -111,13 +123,15 @@ namespace Tranca
             }
         }
 
-        /// <summary>As <see cref="ReleaseAsync"/>, on the calling thread.</summary>
+        /// <summary>Releases the grant as <see cref="ReleaseAsync"/> does, and blocks the calling thread meanwhile.</summary>
         public void Dispose()
         {
             LeaveAsync(true).GetAwaiter().GetResult();
         }
 
-        /// <summary>A lock without a request of its own belongs to every session.</summary>
+        /// <summary>
+        /// Returns true if the lock belongs to this session. A lock that has sent no request belongs to every session.
+        /// </summary>
         internal bool IsOf(Grants session)
         {
             return grants == null || grants == session;
@@ -134,7 +148,7 @@ namespace Tranca
         private async Task DowngradeAfterAsync(Task before, bool isGivenBack)
         {
             await Grants.Quietly(before).ConfigureAwait(false);
-            // The cluster would take it for another grant with the same token.
+            // Refuse this here, because the cluster would downgrade another grant that has the same token.
             if (isGivenBack) throw RefusedException.Local("notHolder", "'" + holding.Entries.Keys.First() + "' was released before.");
             await UseAsync("lock.downgrade").ConfigureAwait(false);
             lock (fields) fields["mode"] = "shared";
@@ -163,7 +177,7 @@ namespace Tranca
                 var hasToken = holding.Kind == "lock" || holding.Kind == "license";
                 if (!hasToken && reason != null && reason != "closed" && reason != "sessionLost")
                 {
-                    // The release would give back a newer grant.
+                    // Permits and codes have no token, so the release could end a newer grant of the same owner.
                     throw RefusedException.Local("notHolder", "'" + holding.Entries.Keys.First() + "' was lost before: " + reason);
                 }
                 if (holding.Kind != "code") await SendAsync(blocks).ConfigureAwait(false);
@@ -171,7 +185,7 @@ namespace Tranca
             }
             catch (TrancaException error) when (error.Code == "closed")
             {
-                // It was given back with everything else.
+                // Closing the client has already released the grant.
             }
             finally
             {
@@ -180,7 +194,9 @@ namespace Tranca
             holding.IsReleased = true;
         }
 
-        /// <summary>If the owner has several objects for one code, it is reserved until the last one is given back.</summary>
+        /// <summary>
+        /// Releases a code, unless the owner still holds it through another object. Returns true if it has sent the release.
+        /// </summary>
         private async Task<bool> SendIfLastAsync(bool blocks)
         {
             var isLast = !grants.Holdings.HasCode(owner.Name, holding.Entries.Keys.First());
@@ -203,7 +219,8 @@ namespace Tranca
             }
             var refusal = await TrySendAsync(release, blocks).ConfigureAwait(false);
             if (refusal == null) return;
-            // A lock of several names has lost one of them. The others must not stay.
+            // If a lock of several names has lost one, the cluster refuses the whole release. Release each name separately
+            // then.
             var hasOthers = refusal.Code == "notHolder" && holding.Entries.Count > 1 && !isSplit;
             isSplit = true;
             foreach (var name in holding.Entries.Keys.Where(name => hasOthers))

@@ -9,8 +9,8 @@ using System.Threading.Tasks;
 namespace Tranca
 {
     /// <summary>
-    /// The connection of a draw in the application's transaction. The caller that settles the number may still hold it, and it may be
-    /// the last one of the pool. In ADO.NET, a connection goes to another user only after it was closed.
+    /// The application's connection on which a number was drawn. The caller may still hold it when it settles the number, and
+    /// it may be the last one of the pool. While it has not been closed, ADO.NET gives it to no other user.
     /// </summary>
     internal sealed class HeldConnection
     {
@@ -35,7 +35,10 @@ namespace Tranca
             changesAtDraw = Volatile.Read(ref changes.Value);
         }
 
-        /// <summary>Whether the provider proves that the last statement of this transaction has not committed by itself.</summary>
+        /// <summary>
+        /// Returns true if the provider proves that the transaction is open, so that its last statement did not commit by
+        /// itself.
+        /// </summary>
         internal static bool IsKnownOpen(DbTransaction transaction)
         {
             var provider = transaction.GetType().Name;
@@ -67,7 +70,7 @@ namespace Tranca
             }
             catch (Exception)
             {
-                // The settler asks again on a connection of its own, and reports the error of that one.
+                // The settler tries again on another connection, and reports an error there.
             }
         }
 

@@ -8,7 +8,7 @@ namespace Tranca
 {
     // A call that passes an enclosing lock as Within borrows the names of that lock. The last user of a grant releases it.
 
-    /// <summary>What a lock call gets from the lock that it has passed as <see cref="LockOptions.Within"/>.</summary>
+    /// <summary>The names that a lock call borrows from the lock that it has passed as <see cref="LockOptions.Within"/>.</summary>
     internal sealed class Loan
     {
         internal Held Within;
@@ -24,14 +24,14 @@ namespace Tranca
 
     public sealed partial class Held
     {
-        /// <summary>The mutex for the fields below. One call may borrow from several locks.</summary>
+        /// <summary>The mutex for the nesting of all locks. It is static, because one call may borrow from several locks.</summary>
         private static readonly object Nesting = new object();
 
         private Held within;
         private Held[] lenders = new Held[0];
         /// <summary>The number of open locks that use this lock's grant: this one, and those that have borrowed it.</summary>
         private int users = 1;
-        /// <summary>The locks whose grants this one has to release, as their last user. Null while this lock is open.</summary>
+        /// <summary>The grants that this lock must release, because it was their last user. Null while this lock is open.</summary>
         private volatile Held[] toRelease;
         /// <summary>True for a shared grant, and from the moment when a downgrade begins.</summary>
         private bool isShared;
@@ -47,7 +47,10 @@ namespace Tranca
         /// <summary>The locks that this one has borrowed, and then this one.</summary>
         internal IEnumerable<Held> Used => lenders.Append(this);
 
-        /// <summary>Borrows those of the names that a proven lock has. Pass the result to <see cref="With"/>, whose release ends the loan.</summary>
+        /// <summary>
+        /// Borrows the names that <paramref name="within"/> or its enclosing locks hold. Pass the result to <see cref="With"/>;
+        /// releasing that lock ends the loan.
+        /// </summary>
         internal static Loan Borrow(Held within, string[] names, bool isShared)
         {
             var loan = new Loan { Within = within, Names = names, Fresh = names };
@@ -97,7 +100,8 @@ namespace Tranca
                 toRelease = toRelease ?? Used.Where(held => --held.users == 0).ToArray();
                 within = null;
             }
-            // Dispose waits for the application's callbacks on Lost, which may themselves release this lock.
+            // Dispose on another thread, because Dispose waits for the application's callbacks, which may themselves release
+            // this lock.
             if (anyLost != null) _ = Task.Run(() => anyLost.Dispose());
             await Task.WhenAll(toRelease.Select(held => held.GiveBackAsync(blocks))).ConfigureAwait(false);
             foreach (var held in Used.Except(toRelease).Where(held => held.holding.LossReason != "closed")) held.ThrowIfLost();

@@ -4,12 +4,15 @@ using Newtonsoft.Json.Linq;
 
 namespace Tranca
 {
-    /// <summary>One grant, from its answer until it is given back or lost. <see cref="Holdings"/> changes it, under its mutex.</summary>
+    /// <summary>
+    /// The record of one grant, from its answer until it is released or lost. Only <see cref="Holdings"/> changes it, under its
+    /// mutex.
+    /// </summary>
     internal sealed class Holding
     {
         internal string Kind;
         internal string Owner;
-        /// <summary>For each of its names, the entry with which the gateway is asked about it.</summary>
+        /// <summary>The entry in <c>holdings/check</c> for each name of the grant.</summary>
         internal readonly Dictionary<string, JObject> Entries = new Dictionary<string, JObject>();
         internal long Token;
         /// <summary>True for a lock that one call holds, and false for a re-entrant lock, which its owner holds.</summary>
@@ -18,19 +21,22 @@ namespace Tranca
         /// True for semaphore permits that were granted while their owner had no other permits of the same semaphore.
         /// </summary>
         internal bool IsFirstPermits;
-        /// <summary>By <see cref="Deadline.ElapsedMs"/>.</summary>
+        /// <summary>The time at which a reserved number expires, by <see cref="Deadline.ElapsedMs"/>.</summary>
         internal long ExpiresMs = long.MaxValue;
-        /// <summary>From the call that gives it back.</summary>
+        /// <summary>True from the moment at which the program begins to release the grant.</summary>
         internal volatile bool IsGivenBack;
-        /// <summary>No release has to be sent any more.</summary>
+        /// <summary>True once no release needs to be sent any more.</summary>
         internal volatile bool IsReleased;
         internal volatile string LossReason;
-        /// <summary>Null: nobody has asked for the token.</summary>
+        /// <summary>The source of the public token <c>Lost</c>. Null until the program asks for that token.</summary>
         internal CancellationTokenSource Lost;
 
         internal bool IsOpen => !IsGivenBack && LossReason == null;
 
-        /// <summary>Of the answer to <paramref name="operation"/>, which was first sent at <paramref name="sentMs"/>.</summary>
+        /// <summary>
+        /// Builds the record from the answer to an <paramref name="operation"/> that was first sent at
+        /// <paramref name="sentMs"/>.
+        /// </summary>
         internal static Holding Of(string operation, string owner, JObject asked, JObject result, long sentMs)
         {
             var holding = new Holding { Kind = operation.Split('.')[0], Owner = owner, Token = (long?)result["token"] ?? 0 };

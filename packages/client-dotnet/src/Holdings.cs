@@ -6,20 +6,23 @@ using Key = System.Tuple<string, string, string>;
 
 namespace Tranca
 {
-    /// <summary>Everything that the objects of this client hold, by kind, owner and name.</summary>
+    /// <summary>All grants that one session holds, by kind, owner and name.</summary>
     internal sealed class Holdings
     {
         private readonly Caller caller;
         private readonly Dictionary<Key, List<Holding>> table = new Dictionary<Key, List<Holding>>();
         private volatile int lists;
 
-        /// <summary>How many lists were made for the gateway.</summary>
+        /// <summary>
+        /// The number of lists that <see cref="Open"/> has made. If it grows during a request, the current check for losses
+        /// lacks that grant.
+        /// </summary>
         internal int Lists => lists;
 
-        /// <summary>Why everything is lost; null: the session lives.</summary>
+        /// <summary>The error with which the session has ended, or null while it lives.</summary>
         internal TrancaException EndError { get; private set; }
 
-        /// <summary>Set when something is added.</summary>
+        /// <summary>An event that is set when a grant is added.</summary>
         internal AutoResetEvent Added { get; } = new AutoResetEvent(false);
 
         internal Holdings(Caller caller)
@@ -49,8 +52,8 @@ namespace Tranca
         }
 
         /// <summary>
-        /// <paramref name="fresh"/>: the names of which its owner had nothing before, so that older grants of them are gone.
-        /// Returns how many lists were made without it.
+        /// Adds a grant, and returns the current <see cref="Lists"/>. <paramref name="fresh"/> has the names that the owner did
+        /// not hold before, so older grants of these names are lost.
         /// </summary>
         internal int Add(Holding holding, IEnumerable<string> fresh)
         {
@@ -78,20 +81,22 @@ namespace Tranca
             }
         }
 
-        /// <summary>Notes that the program gives it back. From now on, it cannot be lost.</summary>
+        /// <summary>Records that the program is releasing a grant. The grant can no longer be reported as lost.</summary>
         internal void GiveBack(Holding holding)
         {
             ReasonOf(holding);
             lock (table) holding.IsGivenBack = true;
         }
 
-        /// <summary>Whether an object of the owner has this code, and is not being given back.</summary>
+        /// <summary>Returns true if the owner holds this code through an object that it is not releasing.</summary>
         internal bool HasCode(string owner, string code)
         {
             lock (table) return table.TryGetValue(Tuple.Create("code", owner, code), out var same) && same.Any(one => one.IsOpen);
         }
 
-        /// <summary>Null: all codes of the owner.</summary>
+        /// <summary>
+        /// Marks a code of the owner as released. If <paramref name="code"/> is null, it marks all the owner's codes.
+        /// </summary>
         internal void GiveBackCodes(string owner, string code)
         {
             lock (table)
@@ -105,7 +110,7 @@ namespace Tranca
             }
         }
 
-        /// <summary>Null: all its names.</summary>
+        /// <summary>Removes one name of a grant from the table, or all its names if <paramref name="name"/> is null.</summary>
         internal void Remove(Holding holding, string name = null)
         {
             lock (table)
@@ -118,7 +123,10 @@ namespace Tranca
             }
         }
 
-        /// <summary>A lock of several names is lost with any one, and keeps the others until it is given back.</summary>
+        /// <summary>
+        /// Marks a grant as lost. A lock of several names is lost with any one of them, and keeps the others until it is
+        /// released.
+        /// </summary>
         internal void Lose(Holding holding, string reason, string name = null)
         {
             lock (table)
@@ -126,7 +134,7 @@ namespace Tranca
                 if (holding.IsOpen)
                 {
                     holding.LossReason = reason;
-                    // The callbacks of the application may take any time.
+                    // Cancel on a separate thread, because the application's callbacks may block.
                     if (holding.Lost != null) Keeper.Start("tranca-lost", holding.Lost.Cancel);
                 }
                 if (!holding.IsGivenBack) Remove(holding, name);
@@ -145,7 +153,10 @@ namespace Tranca
             }
         }
 
-        /// <summary>The owner's release is sent. A grant that crosses it may come before or after it: the gateway tells which.</summary>
+        /// <summary>
+        /// Marks all grants of an owner as lost, when its <c>owner.release</c> is sent. A grant that arrives later is checked
+        /// at the gateway.
+        /// </summary>
         internal void EndOwner(string owner)
         {
             lock (table)
@@ -164,7 +175,7 @@ namespace Tranca
             }
         }
 
-        /// <summary>What the gateway is asked about: each name of each holding that is open.</summary>
+        /// <summary>Returns the list to check for losses: each name of each grant that is neither released nor lost.</summary>
         internal List<Tuple<Holding, string>> Open()
         {
             lock (table)

@@ -4,7 +4,10 @@ using Newtonsoft.Json.Linq;
 
 namespace Tranca
 {
-    /// <summary>What numbers need of the cluster. One session has it, and so have the <see cref="Sessions"/> of a connector.</summary>
+    /// <summary>
+    /// Sends requests to the cluster, in one session (<see cref="Caller"/>) or in the current session of a connector
+    /// (<see cref="Sessions"/>).
+    /// </summary>
     internal interface ICaller
     {
         bool HasEnded { get; }

@@ -6,12 +6,12 @@ using System.Threading.Tasks;
 
 namespace Tranca
 {
-    /// <summary>Server, catalog and schema of a connection, and its transaction.</summary>
+    /// <summary>The server, catalog and schema that a connection has reached, and the id of its transaction.</summary>
     internal sealed class Place
     {
         internal string[] Parts { get; }
 
-        /// <summary>An id, <c>none</c> or <c>unknown</c>.</summary>
+        /// <summary>The id of the connection's transaction, or <c>none</c>, or <c>unknown</c>.</summary>
         internal string Transaction { get; }
 
         internal Place(IEnumerable<object> columns)
@@ -27,7 +27,7 @@ namespace Tranca
             return rows.Count > 0 ? new Place(rows[0]) : throw new TrancaException("database", "tranca_numbers has no row #database");
         }
 
-        /// <summary>Whether the connection is inside a transaction. Null: the engine cannot tell.</summary>
+        /// <summary>Returns whether the connection is inside a transaction, or null if the engine cannot tell.</summary>
         internal async Task<bool?> IsInsideAsync(Sql sql, Dialect dialect)
         {
             if (Transaction != "unknown") return Transaction != "none";
@@ -44,7 +44,10 @@ namespace Tranca
         }
     }
 
-    /// <summary>The id of a database, and the places where it is at home: a copy has the same id in another place.</summary>
+    /// <summary>
+    /// The id of a database, and the places that its table has recorded. A copy of the database has the same id in another
+    /// place.
+    /// </summary>
     internal sealed class Identity
     {
         private const int IdMax = 999999999;
@@ -67,7 +70,7 @@ namespace Tranca
             return Enumerable.Range(0, Parts.Length).All(at => Accepts(at, place.Parts[at]));
         }
 
-        /// <summary>Whether only the server differs, as it does after a failover.</summary>
+        /// <summary>Returns true if the place differs from a recorded one only in its server, as after a failover.</summary>
         internal bool IsOtherServer(Place place)
         {
             return Enumerable.Range(0, Parts.Length).All(at => Accepts(at, place.Parts[at]) == (at > 0));
@@ -78,7 +81,10 @@ namespace Tranca
             return IdOf(await sql.QueryAsync(dialect.ReadIdentity).ConfigureAwait(false));
         }
 
-        /// <summary>Creates the table and the id if they are missing. Each statement fails if another process was quicker.</summary>
+        /// <summary>
+        /// Creates the table and the database's id if they are missing. A statement may fail harmlessly if another process was
+        /// quicker.
+        /// </summary>
         internal static async Task CreateAsync(Sql sql, Dialect dialect)
         {
             var row = new Row { Reservation = 1 + (BitConverter.ToUInt32(Guid.NewGuid().ToByteArray(), 0) % IdMax) };
@@ -104,8 +110,8 @@ namespace Tranca
         }
 
         /// <summary>
-        /// A table that has no home yet gets this one. <paramref name="mayMove"/> decides whether the table with an id may be used
-        /// on a server that it has not recorded.
+        /// Reads the identity, and throws if the database is a copy. A table without a recorded place gets the current one.
+        /// <paramref name="mayMove"/> decides whether the table may be used on a server that it has not recorded.
         /// </summary>
         internal static async Task<Identity> ReadAsync(Sql sql, Dialect dialect, Func<long, Task<bool>> mayMove)
         {
@@ -115,7 +121,7 @@ namespace Tranca
             if (isOtherServer) await DatabaseServer.MustBePrimaryAsync(sql, dialect).ConfigureAwait(false);
             if (isOtherServer && await mayMove(found.Id).ConfigureAwait(false))
             {
-                // It fails if another process was quicker. Only the result counts.
+                // The INSERT fails if another process was quicker, so read the result afterwards.
                 await sql.TryAsync(dialect.InsertPlace[0]).ConfigureAwait(false);
                 found = new Identity(await sql.QueryAsync(dialect.ReadIdentity).ConfigureAwait(false), place);
             }
@@ -138,7 +144,9 @@ namespace Tranca
             return found;
         }
 
-        /// <summary>In the transaction of a document. If that commits, this server is the database.</summary>
+        /// <summary>
+        /// Records a new server in the table, inside a document's transaction. The server counts only if that document commits.
+        /// </summary>
         internal static async Task AdoptServerAsync(Sql sql, Dialect dialect, Place place, Row row)
         {
             if (dialect.AdoptServer == "") return;

@@ -4,7 +4,7 @@ using Newtonsoft.Json.Linq;
 
 namespace Tranca
 {
-    /// <summary>JSON without <c>JsonConvert.DefaultSettings</c>, which belong to the application.</summary>
+    /// <summary>Converts JSON without <c>JsonConvert.DefaultSettings</c>, which the application may have changed.</summary>
     internal static class Json
     {
         internal static JObject From(object fields)
@@ -12,7 +12,7 @@ namespace Tranca
             return JObject.FromObject(fields, new JsonSerializer());
         }
 
-        /// <summary>Text that looks like a date stays text.</summary>
+        /// <summary>Parses a JSON object. A text that looks like a date stays a text.</summary>
         internal static JObject Parse(string text)
         {
             using (var reader = new JsonTextReader(new StringReader(text)) { DateParseHandling = DateParseHandling.None })

@@ -6,8 +6,8 @@ using System.Threading;
 namespace Tranca
 {
     /// <summary>
-    /// Renews the session, and notices what is no longer sure. It has threads of its own, because the application may fill
-    /// the thread pool. One of them only watches the time: the others may hang in the resolution of a name.
+    /// Renews the session, and detects the loss of the session or of a grant. It uses separate threads, because the application
+    /// may fill the thread pool. One thread only watches the deadline, because the others may hang in a DNS lookup.
     /// </summary>
     internal sealed class Keeper
     {
@@ -16,7 +16,10 @@ namespace Tranca
         private readonly Caller caller;
         private readonly Holdings holdings;
         private readonly AutoResetEvent woken = new AutoResetEvent(false);
-        /// <summary>Two threads that wait for the slim form keep Mono's <c>Environment.Exit</c> from ending.</summary>
+        /// <summary>
+        /// Set when the session has ended. With <c>ManualResetEventSlim</c>, two waiting threads would block Mono's
+        /// <c>Environment.Exit</c>.
+        /// </summary>
         private readonly ManualResetEvent stopped = new ManualResetEvent(false);
 
         /// <summary>
@@ -75,7 +78,7 @@ namespace Tranca
                 if (caller.LeftMs <= 0) caller.LoseBySilence();
                 holdings.Expire();
                 if (jumps == caller.Deadline.Jumps) continue;
-                // The machine has slept, and its connections may be forgotten.
+                // The machine has slept, so its connections may be dead. Renew the session now, on a new connection.
                 jumps = caller.Deadline.Jumps;
                 caller.Reconnect();
                 woken.Set();
@@ -87,7 +90,9 @@ namespace Tranca
             new Thread(() => Survive(work)) { Name = name, IsBackground = true }.Start();
         }
 
-        /// <summary>An exception that leaves a thread would end the application.</summary>
+        /// <summary>
+        /// Runs the work and logs its exception, because an exception that leaves a thread would end the application.
+        /// </summary>
         private static void Survive(Action work)
         {
             try

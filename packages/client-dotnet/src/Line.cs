@@ -6,8 +6,8 @@ using System.Threading;
 namespace Tranca
 {
     /// <summary>
-    /// The connections to one address of a gateway. After a failure they are all given up, because a firewall that has forgotten
-    /// one of them has forgotten the others.
+    /// The connections to one address of a gateway. After a failure, they are all given up, because a firewall that has dropped
+    /// one of them has probably dropped the others.
     /// </summary>
     internal sealed class Line : IDisposable
     {
@@ -19,18 +19,20 @@ namespace Tranca
         /// <summary>Canceled after the client has given these connections up. It ends the requests that are held for a long time.</summary>
         internal CancellationToken Left => left.Token;
 
-        /// <summary>Where requests go: the gateway, or one of several addresses of its name.</summary>
+        /// <summary>
+        /// The address to which requests are sent: the gateway's URL, or one of the IP addresses of its host name.
+        /// </summary>
         internal Uri Target { get; }
 
         internal HttpClient Http { get; }
 
-        /// <summary>Null: only <see cref="Http"/> reaches it.</summary>
+        /// <summary>The sender that needs no thread pool, or null if only <see cref="Http"/> can reach the gateway.</summary>
         internal BlockingHttp Blocking { get; }
 
-        /// <summary>Of the certificate files that it was made with.</summary>
+        /// <summary>The modification times of the certificate files with which these connections were made.</summary>
         internal string Stamp { get; set; }
 
-        /// <summary>The requests that are on it.</summary>
+        /// <summary>The number of requests that are using these connections.</summary>
         internal int Users { get; set; }
 
         internal Line(Uri gateway, Uri target, HttpMessageHandler handler, bool ownsHandler)

@@ -10,9 +10,9 @@ using System.Threading.Tasks;
 
 namespace Tranca
 {
-    // A lease is a session of its own that holds the lock. All clients make the same session from the same key and names: see
-    // docs/scheduled-jobs.md. Until lock.lease gives it its time, it ends two seconds after its last request. So a call that
-    // fails or dies on the way has nothing to give back.
+    // A lease is a separate session that holds the lock. All clients derive the same session from the same key and names: see
+    // docs/scheduled-jobs.md. Until lock.lease sets its duration, the session ends two seconds after its last request. So a
+    // call that fails halfway has nothing to release.
 
     /// <summary>An exclusive lock that is held for a time, whatever becomes of the process. It survives its client, and a crash.</summary>
     /// <example><code>
@@ -23,17 +23,19 @@ namespace Tranca
         private const string Holder = "lease";
         private const int KeySize = 16;
         private const int TtlMs = 2000;
-        /// <summary>The session may end between two steps, as in a change of leader. A call without a wait begins anew so often.</summary>
+        /// <summary>
+        /// The number of attempts of a call without a wait. The lease's session may end between two steps, as in a failover.
+        /// </summary>
         private const int TriesMax = 3;
 
         private readonly ICaller caller;
         private readonly Func<string, Owner> ownerOf;
         private readonly string @namespace;
         private readonly bool isKeyGiven;
-        /// <summary>1 once an acquisition has used the first key.</summary>
+        /// <summary>Set to 1 when an acquisition has used the first random key.</summary>
         private int isKeyUsed;
 
-        /// <summary>The names, each once.</summary>
+        /// <summary>The names of the locks, without repetitions.</summary>
         public IReadOnlyList<string> Names { get; }
 
         /// <summary>
@@ -42,7 +44,7 @@ namespace Tranca
         /// </summary>
         public string Key { get; private set; }
 
-        /// <summary>The fencing token of the last acquisition or renewal by this object; 0 before.</summary>
+        /// <summary>The fencing token of this object's last acquisition or renewal, or 0 before the first one.</summary>
         public long Token { get; private set; }
 
         internal LockLease(ICaller caller, Func<string, Owner> ownerOf, string @namespace, IEnumerable<string> names, string key)
@@ -56,7 +58,10 @@ namespace Tranca
             Key = key ?? Guid.NewGuid().ToString();
         }
 
-        /// <summary>The same names with this key, which is any text. Objects with the same names and key are the same holder.</summary>
+        /// <summary>
+        /// Returns a lease of the same names with this key, which is any text. Objects with the same names and key are the same
+        /// holder.
+        /// </summary>
         public LockLease WithKey(string key)
         {
             if (string.IsNullOrEmpty(key)) throw new ArgumentException("key: it is null or empty, expected a text");
@@ -96,7 +101,7 @@ namespace Tranca
                     var request = Request.Operation("lock.acquire", Holder, new { locks, waitMs }).In(session);
                     await caller.SendAsync(request, cancellationToken).ConfigureAwait(false);
                     Key = key;
-                    // It is no longer canceled: the error would hide a lease of hours.
+                    // Do not cancel this step. The caller would get an error although it may hold a lease for hours.
                     Token = await ProlongAsync(session, terms, CancellationToken.None).ConfigureAwait(false);
                     return;
                 }
@@ -123,8 +128,8 @@ namespace Tranca
         }
 
         /// <summary>
-        /// The lease ends <paramref name="duration"/> from now, which may be earlier or later than before. Less than 2 s, also
-        /// zero or less, counts as 2 s. Refused with <c>notHolder</c> if it has ended.
+        /// Sets the lease to end <paramref name="duration"/> from now, which may be earlier or later than before. Less than 2
+        /// s, also zero or less, counts as 2 s. Refused with <c>notHolder</c> if the lease has ended.
         /// </summary>
         public async Task RenewAsync(TimeSpan duration, CancellationToken cancellationToken = default(CancellationToken))
         {
@@ -140,14 +145,18 @@ namespace Tranca
             }
         }
 
-        /// <summary>Frees what this key still holds. False if that was not every name. The lease of another key stays.</summary>
+        /// <summary>
+        /// Releases the names that this key still holds. Returns false if it did not hold every name. The lease of another key
+        /// stays.
+        /// </summary>
         public async Task<bool> ReleaseAsync(CancellationToken cancellationToken = default(CancellationToken))
         {
             var session = await BeginAsync(Key, cancellationToken).ConfigureAwait(false);
             var wasHeld = true;
             try
             {
-                // If this proves that it is held, the lease ends within two seconds even if the next request is lost.
+                // Shorten the lease first. That shows whether it is held, and ends it within two seconds even if the next
+                // request is lost.
                 await ProlongAsync(session, TermsOf(TimeSpan.FromMilliseconds(1)), cancellationToken).ConfigureAwait(false);
             }
             catch (RefusedException refusal) when (refusal.Code == "notHolder" || refusal.Code == "sessionUnknown")
@@ -160,7 +169,7 @@ namespace Tranca
             }
             catch (RefusedException refusal) when (refusal.Code == "sessionUnknown")
             {
-                // It has ended by itself.
+                // The lease's session has already expired.
             }
             return wasHeld;
         }
@@ -193,7 +202,7 @@ namespace Tranca
             return (string)(await caller.SendAsync(request, cancellation).ConfigureAwait(false))["session"];
         }
 
-        /// <summary>Gives the token.</summary>
+        /// <summary>Sets the duration of the lease, and returns its fencing token.</summary>
         private async Task<long> ProlongAsync(string session, object terms, CancellationToken cancellation)
         {
             var request = Request.Operation("lock.lease", Holder, terms).In(session);

@@ -3,10 +3,13 @@ using System.Threading;
 
 namespace Tranca
 {
-    /// <summary>How to ask for a lock.</summary>
+    /// <summary>The options of a request for a lock.</summary>
     public sealed class LockOptions
     {
-        /// <summary>After this time the call is refused with <c>timeout</c>; with zero or less, at once with <c>held</c>.</summary>
+        /// <summary>
+        /// The longest wait for the lock. After it, the call is refused with <c>timeout</c>; with zero or less, at once with
+        /// <c>held</c>.
+        /// </summary>
         public TimeSpan Wait { get; set; } = Timeout.InfiniteTimeSpan;
 
         /// <summary>

@@ -7,8 +7,8 @@ namespace Tranca
     public sealed class LockScope
     {
         /// <summary>
-        /// As <see cref="LockOptions.Within"/>, says that the call has nothing to do with the locks inside which it
-        /// has begun, nor with the other locks of its owner. Pass it in a job that a lock's work starts, and does not wait for.
+        /// The value of <see cref="LockOptions.Within"/> for a call that is independent of the enclosing locks and of its
+        /// owner's other locks. Pass it in a job that a lock's work starts and does not wait for.
         /// </summary>
         public static LockScope None { get; } = Held.Nothing(null);
 

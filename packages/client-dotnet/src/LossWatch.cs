@@ -9,15 +9,15 @@ using Newtonsoft.Json.Linq;
 namespace Tranca
 {
     /// <summary>
-    /// While something is held, it keeps one question open at the gateway: what of it is lost? The gateway also answers when
-    /// anything else of the session ends, so a new grant need not interrupt the question.
+    /// Detects lost grants. While the session holds something, it keeps one <c>holdings/check</c> open at the gateway. The
+    /// gateway also answers when the session releases or loses anything else, so a new grant need not interrupt the open check.
     /// </summary>
     internal sealed class LossWatch
     {
         private const int Page = 1000;
         private const int WaitMs = 25000;
         private const int PauseMs = 1000;
-        /// <summary>Then the list is made anew.</summary>
+        /// <summary>The time for which one check is retried. After it, the next check gets a new list of grants.</summary>
         private const int PatienceMs = 12000;
 
         private readonly Caller caller;
@@ -29,16 +29,19 @@ namespace Tranca
             this.holdings = holdings;
         }
 
-        /// <summary>On a thread of its own, because the application may fill the pool.</summary>
+        /// <summary>
+        /// Checks for losses until <paramref name="stopped"/> is set. It blocks, so that it works even if the application fills
+        /// the thread pool.
+        /// </summary>
         internal void Run(WaitHandle stopped)
         {
             for (var pauseMs = 0; !Keeper.IsProcessEnding && !stopped.WaitOne(pauseMs);)
             {
-                // A gateway without its cluster could only refuse, and must not be left for that.
+                // Skip the check in emergency mode. The gateway would answer 503, and the client would leave it for that.
                 pauseMs = PauseMs;
                 if (caller.IsAlone) continue;
                 var open = holdings.Open();
-                // A long list must not keep a gateway busy.
+                // Pause longer after a long list, so that the checks do not keep the gateway busy.
                 pauseMs = Math.Min(open.Count / 10, PauseMs);
                 if (open.Count == 0) WaitHandle.WaitAny(new[] { stopped, holdings.Added });
                 try
@@ -56,7 +59,9 @@ namespace Tranca
             }
         }
 
-        /// <summary>For a grant that may have been lost before its answer came: the open question began without it.</summary>
+        /// <summary>
+        /// Checks one new grant at once. The open check began before the grant's answer came, and so may have missed its loss.
+        /// </summary>
         internal async Task CheckAsync(Holding holding)
         {
             var all = holding.Entries.Keys.Select(name => Tuple.Create(holding, name)).ToList();

@@ -7,13 +7,13 @@ using System.Threading.Tasks;
 namespace Tranca
 {
     /// <summary>
-    /// A session that a connector has given up, and that the cluster may still have. A new leader gives it its full time to live,
-    /// so what it holds would stand in the way of the connector's next session.
+    /// A session that a connector has given up, and that the cluster may still have. A new leader restarts its time to live, so
+    /// its locks would block the connector's next session.
     /// </summary>
     internal sealed class LostSession
     {
         private readonly string path;
-        /// <summary>For this time after the loss, the application may still work under its locks.</summary>
+        /// <summary>The time after the loss for which the application may still be working under the session's locks.</summary>
         private readonly double graceMs;
         private readonly Stopwatch sinceLoss = Stopwatch.StartNew();
 
@@ -25,7 +25,7 @@ namespace Tranca
 
         private int GraceLeftMs => (int)Math.Max(0, Math.Ceiling(graceMs - sinceLoss.ElapsedMilliseconds));
 
-        /// <summary>In an emergency, the gateway ends the session when the cluster is back.</summary>
+        /// <summary>Ends the session after its grace time. A gateway in emergency mode ends it when the cluster is back.</summary>
         /// <exception cref="TrancaException"><c>unreachable</c>.</exception>
         internal async Task EndAsync(Caller caller, Func<Caller> newCaller, CancellationToken cancellation)
         {
@@ -33,7 +33,8 @@ namespace Tranca
             {
                 if (GraceLeftMs > 0)
                 {
-                    // If the session has ended, nobody waits. That answer ends the caller, too.
+                    // Ask first whether the session still exists, to avoid a needless wait. Use a separate caller, because a
+                    // 410 ends the caller that gets it.
                     using (var asking = newCaller())
                     {
                         await asking.SendAsync(new Request(HttpMethod.Put, path + "/alive"), cancellation).ConfigureAwait(false);
@@ -44,7 +45,7 @@ namespace Tranca
             }
             catch (Exception error) when (error is SessionLostException || error is RefusedException)
             {
-                // It has ended, or these credentials cannot end it.
+                // The session has already ended, or these credentials may not end it.
             }
         }
     }

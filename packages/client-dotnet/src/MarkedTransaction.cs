@@ -6,8 +6,8 @@ using System.Threading.Tasks;
 namespace Tranca
 {
     /// <summary>
-    /// A transaction that the library begins and ends. An engine may roll back the victim of a deadlock and take further
-    /// statements: so nothing commits by itself meanwhile, and the transaction can tell whether it is still the same.
+    /// A transaction that the library begins and ends. Some engines roll back the victim of a deadlock, and then accept further
+    /// statements. So this class turns autocommit off, and can check whether the transaction is still the same one.
     /// </summary>
     internal sealed class MarkedTransaction
     {
@@ -21,7 +21,7 @@ namespace Tranca
         internal DbTransaction Transaction { get; }
         internal Sql Sql { get; }
 
-        /// <summary>After a failed COMMIT only a tombstone decides: the COMMIT may still be on its way.</summary>
+        /// <summary>True after a successful COMMIT or ROLLBACK. A COMMIT that has thrown may still take effect.</summary>
         internal bool HasEnded { get; private set; }
 
         internal bool IsConnected => connection.State == ConnectionState.Open;
@@ -36,7 +36,7 @@ namespace Tranca
 
         internal async Task MarkAsync()
         {
-            // Some providers only send BEGIN.
+            // Turn autocommit off, because some providers only send BEGIN.
             if (dialect.ReadAutocommit != "" && await Sql.CountAsync(dialect.ReadAutocommit).ConfigureAwait(false) != 0)
             {
                 hadAutocommit = true;
@@ -45,7 +45,9 @@ namespace Tranca
             if (dialect.Mark != "") await Sql.ExecuteAsync(dialect.Mark).ConfigureAwait(false);
         }
 
-        /// <summary>False: another transaction has taken its place. It throws if the transaction takes no statement at all.</summary>
+        /// <summary>
+        /// Returns false if another transaction has replaced this one. Throws if the transaction accepts no statement.
+        /// </summary>
         internal async Task<bool> IsSameAsync(string id)
         {
             if (dialect.Verify != "" && await Sql.TryAsync(dialect.Verify).ConfigureAwait(false) == null) return true;
@@ -54,8 +56,8 @@ namespace Tranca
         }
 
         /// <summary>
-        /// Whether the rollback will leave rows behind, as it does in a MyISAM table. A document may then have a number whose row
-        /// is gone. It asks in advance, because the rollback may close the connection.
+        /// Returns true if the rollback will leave rows behind, as in a MyISAM table. A document may then keep a number whose
+        /// row is gone. It asks before the rollback, because the rollback may close the connection.
         /// </summary>
         internal async Task<bool> WillRollbackBeIncompleteAsync()
         {
@@ -69,7 +71,7 @@ namespace Tranca
             }
             catch (Exception error) when (Sql.IsFailure(error))
             {
-                // The error of the transaction says more.
+                // Ignore this error, so that the caller gets the original error of the transaction.
                 return false;
             }
         }
@@ -90,22 +92,24 @@ namespace Tranca
         }
 
         /// <summary>
-        /// Rolls back by closing the connection. After a plain ROLLBACK, the command of a task that outlives the work would commit by
-        /// itself. False: the connection must first get its autocommit back.
+        /// Rolls back by closing the connection, so that a task that outlives the work cannot commit a statement by itself.
+        /// Returns false if the connection stays open, for example because its autocommit must be restored first.
         /// </summary>
         internal bool TryRollbackByClosing()
         {
             return !hadAutocommit && IsConnected && Succeeds(connection.Close);
         }
 
-        /// <summary>Leaves the connection as it was found. Its errors would hide the result of the transaction.</summary>
+        /// <summary>
+        /// Restores the connection's autocommit. It ignores errors, which would hide the result of the transaction.
+        /// </summary>
         internal async Task CloseAsync()
         {
             Succeeds(Transaction.Dispose);
             if (!hadAutocommit) return;
             try
             {
-                // It would commit a transaction that is still open.
+                // Turning autocommit on would commit a transaction that is still open, so close the connection in that case.
                 if (HasEnded) await new Sql(connection).ExecuteAsync(dialect.AutocommitOn).ConfigureAwait(false);
                 else connection.Close();
             }

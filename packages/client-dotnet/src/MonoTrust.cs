@@ -9,8 +9,8 @@ using System.Security.Cryptography.X509Certificates;
 namespace Tranca
 {
     /// <summary>
-    /// Mono's <see cref="X509Chain"/> cannot read keys on curves. Its TLS library can, but only Mono has that assembly, so it is
-    /// reached by reflection.
+    /// Verifies a gateway's certificate on Mono, whose <see cref="X509Chain"/> cannot read elliptic-curve keys. It calls Mono's
+    /// TLS library by reflection, because other runtimes lack that assembly.
     /// </summary>
     internal sealed class MonoTrust
     {
@@ -29,7 +29,7 @@ namespace Tranca
             var settings = Activator.CreateInstance(settingsType);
             var anchors = new X509CertificateCollection(roots.Select(WithoutConstraints).ToArray());
             settingsType.GetProperty("TrustAnchors").SetValue(settings, anchors);
-            // Otherwise the stores of the user and the machine count, too.
+            // Limit the search paths. Otherwise Mono also trusts the certificate stores of the user and the machine.
             var places = settingsType.GetProperty("CertificateSearchPaths", BindingFlags.Instance | BindingFlags.NonPublic);
             if (places == null) throw new ArgumentException("this Mono cannot limit the authorities, expected version 6");
             places.SetValue(settings, new[] { "@trusted" });
@@ -42,7 +42,7 @@ namespace Tranca
         {
             var chain = new X509CertificateCollection { shown };
             if (sent != null) chain.AddRange(sent.ChainPolicy.ExtraStore);
-            // Mono compares only names.
+            // Check an IP address here, because Mono compares only host names.
             var isAddress = IPAddress.TryParse(gateway.IdnHost, out var address);
             if (isAddress && !Names(shown, address)) throw Refused("RemoteCertificateNameMismatch");
             var validate = TypeOf("ICertificateValidator").GetMethod("ValidateCertificate");
@@ -62,8 +62,9 @@ namespace Tranca
         }
 
         /// <summary>
-        /// Mono refuses each certificate with an IP address if its authority constrains addresses. This authority counts only
-        /// for one cluster anyway, so its copy in memory has an unknown, uncritical extension in place of the name constraints.
+        /// Returns a copy of the authority in which an unknown, non-critical extension replaces the name constraints. If an
+        /// authority constrains addresses, Mono refuses every certificate with an IP address. The authority counts for only one
+        /// cluster anyway.
         /// </summary>
         private static X509Certificate WithoutConstraints(X509Certificate2 root)
         {
@@ -79,7 +80,10 @@ namespace Tranca
             return new X509Certificate2(bytes);
         }
 
-        /// <summary>The extension is a sequence of names in DER: each has a tag, a length and its bytes.</summary>
+        /// <summary>
+        /// Returns true if the certificate's alternative names have this IP address. Each name in DER has a tag, a length and
+        /// its bytes.
+        /// </summary>
         private static bool Names(X509Certificate2 shown, IPAddress address)
         {
             var bytes = shown.Extensions[AlternativeNames]?.RawData;

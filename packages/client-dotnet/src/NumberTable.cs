@@ -9,10 +9,10 @@ using System.Threading.Tasks;
 
 namespace Tranca
 {
-    /// <summary>What the table says of a reservation.</summary>
+    /// <summary>The outcome of a reservation, according to the table <c>tranca_numbers</c>.</summary>
     internal enum Outcome
     {
-        /// <summary>Its transaction has committed the number.</summary>
+        /// <summary>The reservation's own transaction has committed the number.</summary>
         Used,
         /// <summary>Another transaction has committed the number: in emergency mode, before a restore, or after it was returned.</summary>
         UsedByAnother,
@@ -20,36 +20,46 @@ namespace Tranca
     }
 
     /// <summary>
-    /// The table <c>tranca_numbers</c> in the application's database: the record of which numbers were committed. A used number
-    /// has a row with <c>aborted = 0</c>, written in the transaction of its document. A reservation that was not committed gets
-    /// a tombstone, <c>aborted = reservation</c>. Both have the same primary key. So the database refuses a tombstone while the
-    /// transaction is open, and the row of a transaction that comes after it.
+    /// The table <c>tranca_numbers</c> in the application's database, which records the committed numbers. A used number has a
+    /// row with <c>aborted = 0</c>, written in its document's transaction. An uncommitted reservation gets a tombstone: a row
+    /// with <c>aborted = reservation</c>. Both have the same primary key. So the database refuses a tombstone while the
+    /// transaction is open, and refuses the transaction's row after a tombstone.
     /// </summary>
     internal sealed class NumberTable
     {
-        /// <summary>Oracle and MySQL would wait for an open transaction.</summary>
+        /// <summary>
+        /// The time limit for a statement that settles a number. Without it, Oracle and MySQL would wait for an open
+        /// transaction.
+        /// </summary>
         private const int DecideTimeoutS = 1;
         private const int StatementTimeoutS = 60;
 
         private readonly Func<DbConnection> connect;
         private volatile Identity identity;
-        /// <summary>False since an INSERT has written its row without giving it.</summary>
+        /// <summary>
+        /// True while the INSERT of a draw returns its row. It becomes false once an INSERT has written a row without returning
+        /// it.
+        /// </summary>
         private volatile bool givesRows = true;
         private volatile bool hasMoved;
         private bool hasEpoch;
-        /// <summary>Whether the INSERT of a draw can give the epoch.</summary>
+        /// <summary>True if the INSERT of a draw can also return the <see cref="Epoch"/>.</summary>
         private volatile bool returnsEpoch;
-        /// <summary>The id of the table at the last check: a migration may have changed or removed it.</summary>
+        /// <summary>
+        /// The database id that the last check has found in the table. A migration may have changed or removed it.
+        /// </summary>
         private long presentId;
 
         internal Dialect Dialect { get; private set; }
 
-        /// <summary>Tells this database from others that use the same sequences.</summary>
+        /// <summary>The id that distinguishes this database from others that use the same sequences.</summary>
         internal long Id { get; private set; }
 
         internal Place Place => identity.Place;
 
-        /// <summary>A connection has reached this table on another server, and no check has followed yet.</summary>
+        /// <summary>
+        /// True if a connection has reached this table on another server, and the table has not been checked since.
+        /// </summary>
         internal bool HasMoved => hasMoved;
 
         private NumberTable(Func<DbConnection> connect)
@@ -57,7 +67,7 @@ namespace Tranca
             this.connect = connect ?? throw new ArgumentNullException(nameof(connect));
         }
 
-        /// <summary>The factory of a provider as a source of connections.</summary>
+        /// <summary>Returns a function that makes connections with the provider's factory.</summary>
         internal static Func<DbConnection> Connector(DbProviderFactory provider, string connectionString)
         {
             if (provider == null) throw new ArgumentNullException(nameof(provider));
@@ -69,7 +79,10 @@ namespace Tranca
             };
         }
 
-        /// <summary>A connection that is opened inside the caller's <c>TransactionScope</c> would join its transaction.</summary>
+        /// <summary>
+        /// Runs the work on the thread pool, without the caller's async context. A new connection would otherwise join the
+        /// caller's <c>TransactionScope</c>.
+        /// </summary>
         internal static Task<T> WithoutContext<T>(Func<Task<T>> work)
         {
             if (ExecutionContext.IsFlowSuppressed()) return Task.Run(work);
@@ -77,8 +90,8 @@ namespace Tranca
         }
 
         /// <summary>
-        /// Finds the dialect, and creates the table if it is missing. Many processes may do that at once. With a
-        /// <paramref name="check"/>, the cluster says whether this is the database or a copy.
+        /// Detects the dialect, and creates the table if it is missing. Many processes may do that at once. With a
+        /// <paramref name="check"/>, the cluster decides whether this is the original database or a copy.
         /// </summary>
         internal static Task<NumberTable> OpenAsync(Func<DbConnection> connect, TableCheck check = null)
         {
@@ -96,8 +109,9 @@ namespace Tranca
         }
 
         /// <summary>
-        /// Runs on a connection of the library's own. Call it without the application's context. Work that <paramref name="onlyLooks"/>
-        /// for committed rows needs no guard on a newly opened connection: a row proves its COMMIT in any database.
+        /// Runs the work on a new connection. Call it without the application's async context. Work that
+        /// <paramref name="onlyLooks"/> for committed rows skips the checks of a newly opened connection, because a row proves
+        /// its COMMIT in any database.
         /// </summary>
         internal Task WithConnectionAsync(Func<Sql, Task> work, bool onlyLooks)
         {
@@ -106,7 +120,7 @@ namespace Tranca
                 : GuardAsync(connection, true), work);
         }
 
-        /// <summary>Makes sure that the library may work on a connection: it has no transaction, and is at this database.</summary>
+        /// <summary>Checks that a connection has no open transaction, and has reached this database.</summary>
         internal Task<Sql> GuardAsync(DbConnection connection, bool mayMove = false)
         {
             return GuardAsync(new Sql(connection) { TimeoutS = StatementTimeoutS }, mayMove);
@@ -126,7 +140,9 @@ namespace Tranca
             return sql;
         }
 
-        /// <summary>The connection has passed <see cref="GuardAsync(Sql, bool)"/>.</summary>
+        /// <summary>
+        /// Lets the cluster check whether the table has gone back in time. The connection must have passed <c>GuardAsync</c>.
+        /// </summary>
         internal async Task CheckAsync(TableCheck check, Sql sql)
         {
             sql.TimeoutS = StatementTimeoutS;
@@ -137,12 +153,13 @@ namespace Tranca
         }
 
         /// <summary>
-        /// Records the number as used, in the transaction of its document, and returns the id of that transaction. Null: the
-        /// number is on a document, or the reservation has a tombstone.
+        /// Records the number as used, in its document's transaction, and returns the id of that transaction. Returns null if
+        /// another document has the number, or if the reservation has a tombstone.
         /// </summary>
         internal async Task<string> UseAsync(Sql sql, Row row)
         {
-            // ADO.NET cannot say whether a transaction lives. So it saves a statement only where the engine says "open".
+            // Combine the INSERT with the check of the transaction only if the engine reports "open", because ADO.NET cannot
+            // say whether a transaction is still open.
             if (givesRows && Dialect.UseAndPlace != "" && Dialect.Verify != "")
             {
                 var given = (await sql.QueryAsync(Dialect.UseAndPlace, row).ConfigureAwait(false)).Select(one => new Place(one)).FirstOrDefault();
@@ -158,7 +175,9 @@ namespace Tranca
             return await CheckUseAsync(sql, new List<Row> { row }).ConfigureAwait(false);
         }
 
-        /// <summary>As <see cref="UseAsync"/>, in one statement. It removes from the list the rows that it has not written.</summary>
+        /// <summary>
+        /// Records many numbers as used, in one statement. It removes from the list the rows that it could not write.
+        /// </summary>
         internal async Task<string> UseManyAsync(Sql sql, List<Row> rows)
         {
             if (rows.Count == 1) return await UseAsync(sql, rows[0]).ConfigureAwait(false);
@@ -170,8 +189,8 @@ namespace Tranca
         }
 
         /// <summary>
-        /// As <see cref="UseManyAsync"/>, in a transaction that the application has begun. It also gives the epoch, or null. On most
-        /// servers, that is one statement.
+        /// Records numbers as used in a transaction that the application has begun. Returns the transaction's id, and the epoch
+        /// or null. On most servers, that takes one statement.
         /// </summary>
         internal async Task<Tuple<string, Epoch>> UseInEpochAsync(Sql sql, List<Row> rows)
         {
@@ -193,7 +212,10 @@ namespace Tranca
             return Tuple.Create(await CheckUseAsync(sql, rows, isProven ? place : null).ConfigureAwait(false), Epoch.Of(columns));
         }
 
-        /// <summary>Removes from these rows of one counter those that the table lacks. Only for their holder, or after a reported COMMIT.</summary>
+        /// <summary>
+        /// Removes from the list the rows that the table lacks. All rows belong to one counter. The read may be dirty, so call
+        /// it only in the holder's transaction, or after a reported COMMIT.
+        /// </summary>
         internal async Task KeepPresentAsync(Sql sql, List<Row> rows)
         {
             var found = await sql.QueryAsync(Sql.WithRows(Dialect.ListRows, rows)).ConfigureAwait(false);
@@ -201,7 +223,7 @@ namespace Tranca
             rows.RemoveAll(row => !used.Contains(KeyOf(row)));
         }
 
-        /// <summary>Gives a test of whether the table has every COMMIT since the epoch of a draw.</summary>
+        /// <summary>Returns a function that says whether the table still has every COMMIT since the epoch of a draw.</summary>
         internal async Task<Func<Epoch, bool>> ReadIntactAsync(Sql sql)
         {
             // The id differs if the last check has found the table emptied.
@@ -211,7 +233,10 @@ namespace Tranca
             return draw => draw != null && draw.HasLostNothingUntil(now, recoveredUs);
         }
 
-        /// <summary>For an engine without ids of transactions: whether the one that has read this epoch is proven to be still open.</summary>
+        /// <summary>
+        /// Returns true if the transaction that has read this epoch is certainly still open. It serves engines without
+        /// transaction ids.
+        /// </summary>
         internal async Task<bool> HasLastedAsync(Sql sql, Epoch epoch)
         {
             if (epoch == null || !epoch.CountsRollbacks) return false;
@@ -222,15 +247,18 @@ namespace Tranca
 
         private async Task<object[]> ReadEpochAsync(Sql sql) => (await sql.QueryAsync(Dialect.Epoch).ConfigureAwait(false))[0];
 
-        /// <summary>Only for the holder, when it will never commit the rows.</summary>
+        /// <summary>
+        /// Deletes the rows of numbers in their holder's transaction. Call it only if the holder will never commit these
+        /// numbers.
+        /// </summary>
         internal Task DeleteRowsAsync(Sql sql, List<Row> rows)
         {
             return rows.Count == 1 ? sql.ExecuteAsync(Dialect.DeleteRow, rows[0]) : sql.ExecuteAsync(Sql.WithRows(Dialect.DeleteRows, rows));
         }
 
         /// <summary>
-        /// The values of these rows that no transaction has committed. Only for their holder, after the end of its transaction. The
-        /// last row gets a tombstone, and a read that sees it is not too old for the others.
+        /// Returns the values of these rows that no transaction has committed. Only their holder may call it, after its
+        /// transaction. The last row gets a tombstone, and a read that sees this tombstone is recent enough for the other rows.
         /// </summary>
         internal async Task<HashSet<string>> UnusedOfAsync(Sql sql, List<Row> rows)
         {
@@ -261,15 +289,15 @@ namespace Tranca
             throw isHome ? Mistake.NotInTransaction() : Elsewhere(place);
         }
 
-        /// <summary>Only the holder may ask, because it can be a dirty read.</summary>
+        /// <summary>Returns true if the number has its row. Only the holder may call it, because the read can be dirty.</summary>
         internal async Task<bool> HasRowAsync(Sql sql, Row row)
         {
             return await sql.CountAsync(Dialect.HasRow, row).ConfigureAwait(false) > 0;
         }
 
         /// <summary>
-        /// Just before the holder's COMMIT: whether no savepoint has taken the row back, or null if that must not be asked now. Some
-        /// engines also give the id of the transaction.
+        /// Checks, just before the holder's COMMIT, whether the row is still in the transaction. The result is null if the
+        /// engine must not be asked now. Some engines also return the id of the transaction.
         /// </summary>
         internal async Task<Tuple<bool?, string>> KeepsRowAsync(Sql sql, Row row)
         {
@@ -279,11 +307,12 @@ namespace Tranca
         }
 
         /// <summary>
-        /// As <see cref="DecideAsync"/>, for the holder whose transaction has ended. No row can come late: no tombstone stays.
+        /// Returns the outcome for a holder whose transaction has ended. It leaves no tombstone, because the row can no longer
+        /// arrive late.
         /// </summary>
         internal async Task<Outcome?> DecideEndedAsync(Sql sql, Row row, bool isCommitted)
         {
-            // On another connection, this read could be dirty.
+            // Only the holder's own connection may trust this read, which could be dirty on another one.
             if (isCommitted && await HasRowAsync(sql, row).ConfigureAwait(false)) return Outcome.Used;
             var outcome = await DecideAsync(sql, row, true).ConfigureAwait(false);
             var hasTombstone = outcome != null && outcome != Outcome.Used && !DatabaseServer.IsFile(Dialect);
@@ -292,9 +321,9 @@ namespace Tranca
         }
 
         /// <summary>
-        /// What became of a reservation, whatever its holder does. Only a committed row decides. While the holder's transaction
-        /// is open, the result is null or a <see cref="DbException"/>. With <paramref name="hasEnded"/>, the caller is the holder,
-        /// and will not commit the row any more.
+        /// Returns the outcome of a reservation, which only a committed row or tombstone decides. While the holder's
+        /// transaction is open, it returns null or throws a <see cref="DbException"/>. With <paramref name="hasEnded"/>, the
+        /// caller is the holder, and will not commit the row.
         /// </summary>
         internal async Task<Outcome?> DecideAsync(Sql sql, Row row, bool hasEnded = false)
         {
@@ -302,7 +331,7 @@ namespace Tranca
             if (rows.Count == 0)
             {
                 if (hasEnded && DatabaseServer.IsFile(Dialect)) return await OutcomeOfUncommittedAsync(sql, row).ConfigureAwait(false);
-                // A holder has just written on this server itself.
+                // A holder needs no such check, because it has just written on this server.
                 if (!hasEnded) await DatabaseServer.MustBeWritableAsync(sql, Dialect).ConfigureAwait(false);
                 var failure = await sql.TryAsync(Dialect.Tombstone, row).ConfigureAwait(false);
                 rows = await sql.QueryAsync(Dialect.ReadRow, row).ConfigureAwait(false);
@@ -320,7 +349,8 @@ namespace Tranca
         }
 
         /// <summary>
-        /// Each counter that has rows to prune, with its largest number. That stays, because emergency mode counts on from it.
+        /// Returns each counter that has old rows, with its largest number. That row is kept, because emergency mode continues
+        /// from it.
         /// </summary>
         internal async Task<Row[]> ListOldAsync(Sql sql, long beforeMs)
         {
@@ -331,7 +361,9 @@ namespace Tranca
                 .ToArray();
         }
 
-        /// <summary>Deletes the next rows of used numbers below this one. False: there were none.</summary>
+        /// <summary>
+        /// Deletes one batch of old rows of used numbers below <paramref name="largest"/>. Returns false if there were none.
+        /// </summary>
         internal async Task<bool> PruneAsync(Sql sql, Row largest)
         {
             sql.TimeoutS = StatementTimeoutS;
@@ -342,7 +374,10 @@ namespace Tranca
             return await sql.ExecuteAsync(Dialect.Prune, last).ConfigureAwait(false) != 0;
         }
 
-        /// <summary>Whether only the server differs, and it has this table. Another thread may replace the identity meanwhile.</summary>
+        /// <summary>
+        /// Returns true if the connection has reached this same table on another server. Another thread may replace the
+        /// identity meanwhile.
+        /// </summary>
         private async Task<bool> HasFailedOverAsync(Sql sql, Identity known, Place place)
         {
             if (!known.IsOtherServer(place) || !IsOwn(await Identity.ReadIdAsync(sql, Dialect).ConfigureAwait(false))) return false;
@@ -358,7 +393,8 @@ namespace Tranca
             Dialect = await DetectAsync(sql).ConfigureAwait(false);
             if (Dialect.Detect == "")
             {
-                // A passing error must not choose the dialect without guards.
+                // Detect the dialect again, so that a temporary error does not select the generic dialect, which has no safety
+                // checks.
                 await Identity.CreateAsync(sql, Dialect).ConfigureAwait(false);
                 Dialect = await DetectAsync(sql).ConfigureAwait(false);
             }
@@ -376,7 +412,7 @@ namespace Tranca
             }
             catch (DbException)
             {
-                // A server may refuse it.
+                // This server refuses to report the epoch, so the draws work without one.
             }
             var isChecked = false;
             identity = await Identity.ReadAsync(sql, Dialect, async id =>
@@ -402,7 +438,7 @@ namespace Tranca
                 }
                 catch (DbException)
                 {
-                    // It is another engine.
+                    // The statement has failed, so the database has another engine.
                 }
             }
             return Dialect.All.Last();
@@ -412,7 +448,8 @@ namespace Tranca
         {
             var place = await Place.ReadAsync(sql, Dialect).ConfigureAwait(false);
             if (await place.IsInsideAsync(sql, Dialect).ConfigureAwait(false) == true) throw Mistake.SharedConnection();
-            // Plain SQL cannot keep a read from being dirty.
+            // With the generic dialect, or with autocommit off, run each statement in its own transaction, so that no read is
+            // dirty or stale.
             sql.CommitsEach = Dialect.Detect == ""
                 || (Dialect.ReadAutocommit != "" && await sql.CountAsync(Dialect.ReadAutocommit).ConfigureAwait(false) == 0);
             return place;

@@ -47,7 +47,7 @@ namespace Tranca
         /// </exception>
         public async Task<T> TransactionAsync<T>(Func<DbTransaction, Draw, Task<T>> work, IsolationLevel? isolation = null)
         {
-            // It would wait for a second connection while it holds one.
+            // Refuse a nested transaction, which would wait for a second connection of the pool while it holds one.
             if (Enclosing.Current.Transactions.Any(draws => running.Values.Contains(draws))) throw Mistake.NestedTransaction();
             await opening.OpenAsync().ConfigureAwait(false);
             using (var connection = await opening.Table.ConnectAsync().ConfigureAwait(false))
@@ -56,13 +56,16 @@ namespace Tranca
             }
         }
 
-        /// <summary>The same, for work without a result.</summary>
+        /// <summary>Runs work without a result in a new transaction, and settles the numbers that it has drawn.</summary>
         public Task TransactionAsync(Func<DbTransaction, Draw, Task> work, IsolationLevel? isolation = null)
         {
             return TransactionAsync(WithResult(work), isolation);
         }
 
-        /// <summary>The same, on an open connection of the application.</summary>
+        /// <summary>
+        /// Runs the work in a new transaction on an open connection of the application, and settles the numbers that it has
+        /// drawn.
+        /// </summary>
         public async Task<T> TransactionAsync<T>(
             DbConnection connection, Func<DbTransaction, Draw, Task<T>> work, IsolationLevel? isolation = null)
         {
@@ -75,7 +78,7 @@ namespace Tranca
             return await RunAsync(connection, work, isolation, null).ConfigureAwait(false);
         }
 
-        /// <summary>The same, for work without a result.</summary>
+        /// <summary>Runs work without a result in a new transaction on an open connection of the application.</summary>
         public Task TransactionAsync(DbConnection connection, Func<DbTransaction, Draw, Task> work, IsolationLevel? isolation = null)
         {
             return TransactionAsync(connection, WithResult(work), isolation);
@@ -126,7 +129,7 @@ namespace Tranca
             return DrawInAsync(transaction, draws => draws.NextAsync(owner, sequence, cancellationToken));
         }
 
-        /// <summary>The same for up to 10,000 numbers: all or none.</summary>
+        /// <summary>Draws up to 10,000 numbers for an owner: all or none.</summary>
         public Task<DrawnNumbers> DrawManyAsync(
             DbTransaction transaction, Owner owner, Sequence sequence, int count, CancellationToken cancellationToken = default(CancellationToken))
         {
@@ -168,7 +171,10 @@ namespace Tranca
             opening.Stop();
         }
 
-        /// <summary><paramref name="giveBack"/> frees the connection before the cluster is asked; null: it is the application's.</summary>
+        /// <summary>
+        /// Runs the work in a transaction, and settles its numbers. <paramref name="giveBack"/> returns the connection to the
+        /// pool before the cluster is asked. It is null for a connection of the application.
+        /// </summary>
         private async Task<T> RunAsync<T>(
             DbConnection connection, Func<DbTransaction, Draw, Task<T>> work, IsolationLevel? isolation, Action giveBack)
         {
@@ -231,7 +237,7 @@ namespace Tranca
             }
             catch (Exception error) when (Sql.IsFailure(error))
             {
-                // Programs know the provider's error for a connection that has broken.
+                // Rethrow the provider's own error for a broken connection, because programs already handle that one.
                 if (!marked.IsConnected) throw;
                 throw Mistake.TransactionFailed(error.Message, error);
             }

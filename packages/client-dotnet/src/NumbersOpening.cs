@@ -19,7 +19,7 @@ namespace Tranca
         private Task attempt;
         private volatile bool isStopped;
 
-        /// <summary>Null until <see cref="OpenAsync"/> has succeeded, like <see cref="Settler"/>.</summary>
+        /// <summary>The open table. This and <see cref="Settler"/> are null until <see cref="OpenAsync"/> has succeeded.</summary>
         internal NumberTable Table { get; private set; }
         internal Settler Settler { get; private set; }
 
@@ -45,7 +45,7 @@ namespace Tranca
             }
         }
 
-        /// <summary>Ends when the table is open. It joins the running attempt, or makes a new one.</summary>
+        /// <summary>Opens the table. If an attempt is running or has succeeded, it returns that attempt.</summary>
         internal Task OpenAsync()
         {
             lock (gate)

@@ -6,16 +6,19 @@ using Newtonsoft.Json.Linq;
 namespace Tranca
 {
     /// <summary>
-    /// Everything that one user or one thread holds. A call that ends with <see cref="OperationCanceledException"/> leaves nothing
-    /// behind: its request leaves the queue, and a grant that was on its way is given back. A call that cannot be undone is
-    /// canceled only before it is sent.
+    /// One user or thread, which holds locks, licenses and numbers. A call that ends with
+    /// <see cref="OperationCanceledException"/> leaves nothing behind: its request leaves the queue, and a late grant is
+    /// released. A call that cannot be undone is canceled only before it is sent.
     /// </summary>
     public sealed partial class Owner
     {
         private readonly Caller caller;
         private readonly Grants grants;
         private readonly Holdings holdings;
-        /// <summary>Only the owner of a connector has them, and it has none of the fields above.</summary>
+        /// <summary>
+        /// The sessions of a connector, or null for the owner of a single client. A connector's owner has no caller, grants or
+        /// holdings.
+        /// </summary>
         private readonly Sessions sessions;
 
         internal string Name { get; }
@@ -34,7 +37,7 @@ namespace Tranca
             Name = name;
         }
 
-        /// <summary>For requests that any session may send.</summary>
+        /// <summary>The sender for requests that need not stay in one session.</summary>
         private ICaller AnySession => (ICaller)sessions ?? caller;
 
         /// <summary>
@@ -53,14 +56,15 @@ namespace Tranca
         }
 
         /// <summary>
-        /// Refused with <c>timeout</c> when the wait is over, and at once with <c>held</c> if it is zero or less.
+        /// Takes the locks, with a limited wait. It is refused with <c>timeout</c> after the wait, and at once with <c>held</c>
+        /// if the wait is zero or less.
         /// </summary>
         public Task<Held> LockAsync(TimeSpan wait, params string[] names)
         {
             return LockAsync(wait, CancellationToken.None, names);
         }
 
-        /// <summary>The same, until it is canceled.</summary>
+        /// <summary>Takes the locks with a limited wait, unless the wait is canceled.</summary>
         public Task<Held> LockAsync(TimeSpan wait, CancellationToken cancellationToken, params string[] names)
         {
             return LockAsync(new LockOptions { Wait = wait }, cancellationToken, names);
@@ -72,7 +76,7 @@ namespace Tranca
             return LockAsync(options, CancellationToken.None, names);
         }
 
-        /// <summary>The same, until it is canceled.</summary>
+        /// <summary>Takes the locks with options, unless the wait is canceled.</summary>
         public Task<Held> LockAsync(LockOptions options, CancellationToken cancellationToken, params string[] names)
         {
             return TakeAsync("handle", options, names, Enclosing.Of(options), cancellationToken);
@@ -93,76 +97,88 @@ namespace Tranca
             return RunBlockAsync(options, names, withResult, cancellationToken);
         }
 
-        /// <summary>Others may share it at the same time; nobody has it exclusively.</summary>
+        /// <summary>
+        /// Takes the locks in shared mode. Other shared holders may have them at the same time, but no exclusive holder.
+        /// </summary>
         public Task<Held> LockSharedAsync(TimeSpan wait, params string[] names)
         {
             return LockSharedAsync(wait, CancellationToken.None, names);
         }
 
-        /// <summary>The same, until it is canceled.</summary>
+        /// <summary>Takes the locks in shared mode, unless the wait is canceled.</summary>
         public Task<Held> LockSharedAsync(TimeSpan wait, CancellationToken cancellationToken, params string[] names)
         {
             return LockAsync(new LockOptions { Wait = wait, Shared = true }, cancellationToken, names);
         }
 
         /// <summary>
-        /// The name of a lock of one company and branch, as LockByName makes it:
-        /// <c>LockAsync(Owner.Scoped("SA1", "01", "0101"))</c>. An empty branch: a lock of the whole company.
+        /// Returns the name of a lock of one company and branch, as AdvPL's <c>LockByName</c> makes it. With an empty branch,
+        /// the lock covers the whole company.
         /// </summary>
         public static string Scoped(string name, string company, string branch = "")
         {
             return name + "@" + company.Trim(' ') + "/" + branch.Trim(' ');
         }
 
-        /// <summary>Permits of a semaphore, all or none. <paramref name="total"/> makes the semaphore if there is none.</summary>
+        /// <summary>
+        /// Takes permits of a semaphore, all or none. A missing semaphore is created with <paramref name="total"/> permits.
+        /// </summary>
         public Task<Held> PermitsAsync(string semaphore, int permits, int total, TimeSpan wait)
         {
             return PermitsAsync(semaphore, permits, total, wait, CancellationToken.None);
         }
 
-        /// <summary>The same, until it is canceled. Without <paramref name="total"/>, the semaphore must exist.</summary>
+        /// <summary>
+        /// Takes permits, unless the wait is canceled. Without <paramref name="total"/>, the semaphore must exist.
+        /// </summary>
         public Task<Held> PermitsAsync(string semaphore, int permits, int? total, TimeSpan wait, CancellationToken cancellationToken)
         {
             return HoldAsync("semaphore.acquire", new { name = semaphore, permits, total, waitMs = Ms(wait) }, cancellationToken);
         }
 
-        /// <summary>MayIUseCode. Refused with <c>codeHeld</c> if somebody else uses it.</summary>
+        /// <summary>
+        /// Reserves the key of a new record, as AdvPL's <c>MayIUseCode</c> does. It is refused with <c>codeHeld</c> if another
+        /// owner has the code.
+        /// </summary>
         public Task ReserveCodeAsync(string code)
         {
             return ReserveCodeAsync(code, CancellationToken.None);
         }
 
-        /// <summary>The same, unless it is canceled before it is sent.</summary>
+        /// <summary>Reserves a code. The token cancels the call only before it is sent.</summary>
         public Task ReserveCodeAsync(string code, CancellationToken cancellationToken)
         {
             return RequestAsync("code.reserve", new { code }, cancellationToken);
         }
 
-        /// <summary>The same, as an object that tells its loss, and gives the code back.</summary>
+        /// <summary>Reserves a code, and returns an object that reports its loss and releases it.</summary>
         public Task<Held> HoldCodeAsync(string code, CancellationToken cancellationToken = default(CancellationToken))
         {
             return HoldAsync("code.reserve", new { code }, cancellationToken);
         }
 
-        /// <summary>Leave1Code.</summary>
+        /// <summary>Releases one code, as AdvPL's <c>Leave1Code</c> does.</summary>
         public Task ReleaseCodeAsync(string code)
         {
             return RequestAsync("code.release", new { code });
         }
 
-        /// <summary>FreeUsedCode.</summary>
+        /// <summary>Releases all codes of this owner, as AdvPL's <c>FreeUsedCode</c> does.</summary>
         public Task ReleaseCodesAsync()
         {
             return RequestAsync("code.releaseAll", new { });
         }
 
-        /// <summary>A unit of a license. <paramref name="fields"/>: those of the API, such as <c>product</c> and <c>user</c>.</summary>
+        /// <summary>
+        /// Takes a license unit. <paramref name="fields"/> are those of <c>license.checkout</c>, such as <c>product</c> and
+        /// <c>user</c>.
+        /// </summary>
         public Task<Held> LicenseAsync(object fields)
         {
             return LicenseAsync(fields, CancellationToken.None);
         }
 
-        /// <summary>The same, until it is canceled.</summary>
+        /// <summary>Takes a license unit, unless the call is canceled.</summary>
         public Task<Held> LicenseAsync(object fields, CancellationToken cancellationToken)
         {
             return HoldAsync("license.checkout", fields, cancellationToken);
@@ -176,13 +192,13 @@ namespace Tranca
             return RequestAsync("owner.release", new { });
         }
 
-        /// <summary>Any other command of docs/protocol.md, with its fields as they are called there.</summary>
+        /// <summary>Sends any other command of docs/protocol.md, with the field names that it has there.</summary>
         public Task<JObject> RequestAsync(string operation, object fields)
         {
             return RequestAsync(operation, fields, CancellationToken.None);
         }
 
-        /// <summary>The same, with a cancellation.</summary>
+        /// <summary>Sends any other command of docs/protocol.md, unless the token is canceled.</summary>
         public Task<JObject> RequestAsync(string operation, object fields, CancellationToken cancellationToken)
         {
             return CommandAsync(operation, "/v1/ops/" + operation, fields == null ? null : Json.From(fields), cancellationToken);
@@ -227,7 +243,7 @@ namespace Tranca
             return await (operation == "code.reserve" ? grants.Codes.RunAsync(Name, (string)asked["code"], take) : take()).ConfigureAwait(false);
         }
 
-        /// <summary>The owner of a connector leaves each call to the same owner of the open session.</summary>
+        /// <summary>Runs a call of a connector's owner on the owner with the same name in the open session.</summary>
         private async Task<T> InSessionAsync<T>(Func<Owner, Task<T>> call, CancellationToken cancellation, string operation = "")
         {
             var worksAlone = operation == "license.checkout" || operation == "owner.release";
@@ -235,7 +251,10 @@ namespace Tranca
             return await call(client.Owner(Name)).ConfigureAwait(false);
         }
 
-        /// <summary>A wait that is computed from a deadline is negative when that has passed.</summary>
+        /// <summary>
+        /// Converts a wait to milliseconds, with -1 for no limit. A negative wait, as from a deadline that has passed, becomes
+        /// 0.
+        /// </summary>
         internal static long Ms(TimeSpan wait)
         {
             if (wait == Timeout.InfiniteTimeSpan || wait == TimeSpan.MaxValue) return -1;

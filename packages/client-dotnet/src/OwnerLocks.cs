@@ -15,7 +15,9 @@ namespace Tranca
         private const string Cures =
             "SELECT ... FOR UPDATE, or pass guardsRows: false (in LockOptions, GuardsRows = false) if the lock guards no rows of this transaction";
 
-        /// <summary>True if the owner serves only one call, and so has no handles that could be a hint.</summary>
+        /// <summary>
+        /// True if the owner serves only one call, and so holds no other locks that the cluster could take as hints.
+        /// </summary>
         internal bool IsSingleUse { get; set; }
 
         /// <summary>The field <c>lease</c> of the owner's lock request, if the owner serves one save of a user's lease.</summary>
@@ -36,7 +38,7 @@ namespace Tranca
             }
             catch
             {
-                // The error of the work says more than that of the release.
+                // Ignore an error of the release, so that the caller gets the error of the work.
                 await Grants.Quietly(confirmations.ReleaseAsync(held)).ConfigureAwait(false);
                 throw;
             }
@@ -44,7 +46,10 @@ namespace Tranca
             return result;
         }
 
-        /// <summary>Takes the lock of a <c>block</c> or a <c>handle</c>. Names that the call's <c>Within</c> has need no request.</summary>
+        /// <summary>
+        /// Takes a lock for a <c>block</c> (a <c>WithLockAsync</c>) or a <c>handle</c> (a <c>LockAsync</c>). Names that the
+        /// call borrows need no request.
+        /// </summary>
         private async Task<Held> TakeAsync(string call, LockOptions options, string[] given, Enclosing around, CancellationToken cancellation)
         {
             var names = given.Distinct().ToArray();
@@ -61,7 +66,8 @@ namespace Tranca
                 var fields = Json.From(new { locks = loan.Fresh.Select(name => new { name, mode = options.Mode }), waitMs = Ms(options.Wait) });
                 if (!options.Reentrant) fields["call"] = call;
                 if (Lease != null) fields["lease"] = Json.From(Lease);
-                // With this field, even if it is empty, the cluster takes the owner's handles as hints.
+                // If this field is present, even as an empty list, the cluster takes the owner's other LockAsync locks as hints
+                // for deadlocks.
                 if (!IsSingleUse && options.Within != LockScope.None) fields["hints"] = new JArray();
                 var live = sessions == null ? this : await InSessionAsync(Task.FromResult, cancellation).ConfigureAwait(false);
                 return (await live.AskAsync(fields, loan, around, cancellation).ConfigureAwait(false)).With(loan);

@@ -14,25 +14,28 @@ namespace Tranca
     public sealed partial class Owner
     {
         /// <summary>
-        /// After this time any client may settle a number. A longer transaction is safe: the database makes the others wait.
+        /// The time after which any client may settle a drawn number. A longer transaction is safe, because its row blocks the
+        /// other clients.
         /// </summary>
         private const int DrawTtlMs = 10000;
-        /// <summary>Each further number of one call adds this, for the time that its document takes.</summary>
+        /// <summary>
+        /// The time that each further number of one call adds to <see cref="DrawTtlMs"/>, for storing its document.
+        /// </summary>
         private const int DrawTtlEachMs = 10;
         private const int Page = 1000;
         /// <summary>The document of a number in doubt whose program has ended before it confirmed the number or rolled it back.</summary>
         private const string HolderLost = "holderLost";
 
         /// <summary>
-        /// A number of a gapless sequence, without a database. The first one who asks defines its width. For a number in a table,
-        /// <see cref="Numbers"/> is the safe way.
+        /// Reserves a number of a gapless sequence, without a database. The first call defines the width. For a document in a
+        /// database, use <see cref="Numbers"/>.
         /// </summary>
         public Task<ReservedNumber> ReserveAsync(string sequence, int width, string company = null, string branch = null)
         {
             return ReserveAsync(Sequence.Of(sequence, width, company, branch));
         }
 
-        /// <summary>The same, for any counter and any definition.</summary>
+        /// <summary>Reserves a number of a gapless sequence that may have a period or its own definition.</summary>
         public async Task<ReservedNumber> ReserveAsync(Sequence sequence, CancellationToken cancellationToken = default(CancellationToken))
         {
             if (sessions != null)
@@ -46,31 +49,40 @@ namespace Tranca
             return new ReservedNumber(caller, Name, result, holdings, watch(result));
         }
 
-        /// <summary>The next number of a fast sequence, with its prefix, for good. Numbers that are not used are lost.</summary>
+        /// <summary>
+        /// Returns the next number of a fast sequence, with its prefix. The number cannot be returned, so an unused one leaves
+        /// a gap.
+        /// </summary>
         public Task<string> NextAsync(string sequence, int width, string company = null, string branch = null)
         {
             return NextAsync(Sequence.Of(sequence, width, company, branch));
         }
 
-        /// <summary>The same, for any counter and any definition. It is canceled only before it is sent.</summary>
+        /// <summary>
+        /// Returns the next number of a fast sequence that may have a period or its own definition. It is canceled only before
+        /// it is sent.
+        /// </summary>
         public async Task<string> NextAsync(Sequence sequence, CancellationToken cancellationToken = default(CancellationToken))
         {
             var result = await BlockAsync(sequence, 1, cancellationToken).ConfigureAwait(false);
             return (string)result["prefix"] + (string)result["first"];
         }
 
-        /// <summary>Several numbers in one step: <c>first</c>, <c>last</c>, <c>count</c>, <c>prefix</c>, <c>period</c>.</summary>
+        /// <summary>
+        /// Takes several numbers of a fast sequence at once. The result has <c>first</c>, <c>last</c>, <c>count</c>,
+        /// <c>prefix</c> and <c>period</c>.
+        /// </summary>
         public Task<JObject> BlockAsync(Sequence sequence, int count, CancellationToken cancellationToken = default(CancellationToken))
         {
             return NumberAsync("next", "fast", sequence, new { count }, cancellationToken);
         }
 
         /// <summary>
-        /// The next number of a chained sequence, where each document has the hash of the one before. Others wait in a queue,
-        /// also tasks of the same owner and programs in other languages, until <paramref name="document"/> has made the document
-        /// and given its hash. After an error the number goes to the next one, unless the document was sent
-        /// (<see cref="ReservedNumber.DepartAsync"/>): then somebody has to settle it first. The same holds after a crash.
-        /// With <see cref="Sequence.HashOf"/>, the next call finds out whether the document was stored, after a crash and after an error.
+        /// Makes the next document of a chained sequence, in which each document has the hash of the one before. All other
+        /// callers wait until <paramref name="document"/> has made the document and returned its hash. After an error, the next
+        /// caller gets the number. After a crash, or if the document was sent (<see cref="ReservedNumber.DepartAsync"/>), the
+        /// number must be settled first. With <see cref="Sequence.HashOf"/>, the next call itself finds out whether the
+        /// document was stored.
         /// </summary>
         public Task<ReservedNumber> ChainAsync(
             string sequence, int width, Func<ReservedNumber, Task<string>> document, string company = null, string branch = null)
@@ -79,8 +91,8 @@ namespace Tranca
         }
 
         /// <summary>
-        /// The same, for any counter and any definition. It can be canceled until the document begins. <paramref name="within"/> is as
-        /// <see cref="LockOptions.Within"/>.
+        /// Makes the next document of a chained sequence that may have a period or its own definition. It can be canceled until
+        /// the document begins. <paramref name="within"/> is the enclosing lock, as in <see cref="LockOptions.Within"/>.
         /// </summary>
         public Task<ReservedNumber> ChainAsync(
             Sequence sequence, Func<ReservedNumber, Task<string>> document,
@@ -91,7 +103,7 @@ namespace Tranca
             var options = new LockOptions { Within = within, GuardsRows = false };
             return RunBlockAsync(options, new[] { queue }, async held =>
             {
-                // The next one in the queue must not come before an abandoned number is back. So this call is not canceled.
+                // Do not cancel the reservation. The next caller would get the lock before the abandoned number has returned.
                 var number = await ReserveInChainAsync(sequence).ConfigureAwait(false);
                 var isMade = false;
                 try
@@ -137,16 +149,19 @@ namespace Tranca
             return await ReserveAsync(sequence).ConfigureAwait(false);
         }
 
-        /// <summary>A number that was reserved before, perhaps by a program that is gone.</summary>
-        /// <param name="reservation">What <see cref="ReservedNumber.Reservation"/> was.</param>
+        /// <summary>
+        /// Returns an object for settling a number that was reserved earlier, perhaps by a program that has ended.
+        /// </summary>
+        /// <param name="reservation">The text of <see cref="ReservedNumber.Reservation"/>.</param>
         public ReservedNumber Reservation(string reservation)
         {
             return new ReservedNumber(AnySession, Name, new JObject { ["reservation"] = reservation });
         }
 
         /// <summary>
-        /// Numbers whose documents were sent, or whose holders were lost. Find out what became of each document, then
-        /// confirm the number, or roll it back with evidence. Without a period, it finds those of all periods.
+        /// Lists the numbers in doubt: those whose documents were sent, or whose holders were lost. Find out what became of
+        /// each document, and then confirm the number or roll it back with evidence. If the sequence has no period, it lists
+        /// all periods.
         /// </summary>
         public async Task<IReadOnlyList<ReservedNumber>> InDoubtAsync(
             Sequence sequence, CancellationToken cancellationToken = default(CancellationToken))
@@ -168,7 +183,9 @@ namespace Tranca
             return found;
         }
 
-        /// <summary>A number that goes into doubt, and does not return by itself, if this program is lost.</summary>
+        /// <summary>
+        /// Reserves numbers for a draw in a database. If this process is lost, they go into doubt until the table decides.
+        /// </summary>
         internal async Task<List<DrawnNumber>> ReserveForAsync(
             Settler settler, NumberTable table, Sequence sequence, int count, int total, CancellationToken cancellation)
         {
@@ -226,7 +243,10 @@ namespace Tranca
             }
         }
 
-        /// <summary>Blanks at the ends of company and branch do not count, as in the cluster.</summary>
+        /// <summary>
+        /// Returns true if a listed number belongs to this sequence. Blanks around company and branch are ignored, as in the
+        /// cluster.
+        /// </summary>
         private static bool Includes(Sequence sequence, JToken number)
         {
             var scope = number["scope"];

@@ -8,13 +8,16 @@ using System.Threading.Tasks;
 namespace Tranca
 {
     /// <summary>
-    /// A number whose caller says that COMMIT has succeeded. If its row is missing, a savepoint has undone it or the database has
-    /// lost it. Only an unchanged epoch proves the first.
+    /// A committed number that the cluster has not been told of yet. The client finishes such numbers before it closes, and
+    /// before the process exits.
     /// </summary>
     internal sealed class ReportedCommit
     {
         private const int CloseMs = 2000;
-        /// <summary>The .NET Framework gives all handlers of the process's exit two seconds together.</summary>
+        /// <summary>
+        /// The time for each step at the process's exit. The .NET Framework gives all handlers of that event two seconds
+        /// together.
+        /// </summary>
         private const int ExitMs = 900;
         private static readonly IDictionary<ReportedCommit, ICaller> Open = new ConcurrentDictionary<ReportedCommit, ICaller>();
 
@@ -23,16 +26,19 @@ namespace Tranca
         private readonly Func<Task> reportUnproven;
         private int isDecided;
 
-        /// <summary>The cluster has been told.</summary>
+        /// <summary>Ends when the number has been reported to the cluster.</summary>
         internal Task Done => done.Task;
 
         static ReportedCommit()
         {
-            // A program may end without closing its client.
+            // Also finish at the process's exit, because a program may end without closing its client.
             AppDomain.CurrentDomain.ProcessExit += (sender, nothing) => FinishAsync(Open.Keys.ToList(), ExitMs).Wait(2 * ExitMs);
         }
 
-        /// <summary><paramref name="lookNow"/> ends the wait for other commits. <paramref name="reportUnproven"/> must not throw.</summary>
+        /// <summary>
+        /// Registers a commit. <paramref name="lookNow"/> ends its wait for other commits. <paramref name="reportUnproven"/>
+        /// reports the number without the table's answer, and must not throw.
+        /// </summary>
         internal ReportedCommit(ICaller caller, Action lookNow, Func<Task> reportUnproven)
         {
             this.lookNow = lookNow;
@@ -40,7 +46,7 @@ namespace Tranca
             Open[this] = caller;
         }
 
-        /// <summary>Before a session closes, the table and then the cluster get a moment.</summary>
+        /// <summary>Waits briefly, before a client closes, until its committed numbers have been reported to the cluster.</summary>
         internal static Task FinishAsync(ICaller caller)
         {
             return FinishAsync(Open.Where(one => one.Value == caller).Select(one => one.Key).ToList(), CloseMs);
@@ -56,13 +62,20 @@ namespace Tranca
             await Task.WhenAny(all, Task.Delay(stepMs)).ConfigureAwait(false);
         }
 
-        /// <summary>The same for a thread that blocks. Its limit holds although the pool of threads may be full.</summary>
+        /// <summary>
+        /// Finishes a client's commits, and blocks meanwhile. Its time limit holds even if the thread pool is full.
+        /// </summary>
         internal static void Finish(ICaller caller) => FinishAsync(caller).Wait(2 * CloseMs);
 
-        /// <summary>True for the first caller, who must report to the cluster and call <see cref="End"/>.</summary>
+        /// <summary>
+        /// Returns true for the first caller, which must report the number to the cluster and then call <see cref="End"/>.
+        /// </summary>
         internal bool TryDecide() => Interlocked.Exchange(ref isDecided, 1) == 0;
 
-        /// <summary>Unless the table has decided. Other clients know nothing of the COMMIT, so they would return the number.</summary>
+        /// <summary>
+        /// Reports the number without the table's answer, unless it is decided already. Other clients do not know of the
+        /// COMMIT, and might return the number.
+        /// </summary>
         internal async Task AbandonAsync()
         {
             if (!TryDecide()) return;

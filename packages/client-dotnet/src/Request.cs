@@ -5,7 +5,7 @@ using Newtonsoft.Json;
 
 namespace Tranca
 {
-    /// <summary>A request to a gateway. It has the same key and the same bytes however often it is sent.</summary>
+    /// <summary>An HTTP request to a gateway. Each retry sends the same key and the same body.</summary>
     internal sealed class Request
     {
         internal HttpMethod Method { get; }
@@ -13,14 +13,16 @@ namespace Tranca
         internal byte[] Body { get; }
         internal string Owner { get; private set; }
 
-        /// <summary>Only a command has one. With it the cluster executes the command once.</summary>
+        /// <summary>The idempotency key, with which the cluster executes a command only once. Null for a read.</summary>
         internal string Key { get; private set; }
 
-        /// <summary>It is about the session of a lease, so its answer says nothing about the caller's session.</summary>
+        /// <summary>
+        /// True if the request belongs to the session of a lease. Its answer then says nothing about the client's own session.
+        /// </summary>
         internal bool IsDetached { get; private set; }
         internal string DetachedSession { get; private set; }
 
-        /// <summary>The gateway may hold it open.</summary>
+        /// <summary>True if the gateway may hold the request open, as while it waits for a lock.</summary>
         internal bool Waits { get; }
 
         internal bool IsForEvents => Path.StartsWith("/v1/events", StringComparison.Ordinal);
@@ -30,7 +32,9 @@ namespace Tranca
         internal bool IsConfirmation =>
             Path.StartsWith("/v1/reservations/", StringComparison.Ordinal) && Path.EndsWith("/confirm", StringComparison.Ordinal);
 
-        /// <summary>How long it is tried. By default, as long as the session lives.</summary>
+        /// <summary>
+        /// The time for which the request is retried. By default, it is retried for as long as the session lives.
+        /// </summary>
         internal int PatienceMs { get; set; } = int.MaxValue;
 
         /// <summary>False for a read of the library's own, which would otherwise cost a Raft entry for renewing the session.</summary>
@@ -48,7 +52,7 @@ namespace Tranca
             Path = path;
             var fields = body == null ? null : Json.From(body);
             var waitMs = (long?)fields?["waitMs"] ?? 0;
-            // Its deadline has passed. Only -1 is the protocol's wait without end.
+            // A wait below -1 comes from a deadline that has passed, so do not wait. Only -1 means an unlimited wait.
             if (waitMs < -1) fields["waitMs"] = waitMs = 0;
             Body = fields == null ? null : Encoding.UTF8.GetBytes(fields.ToString(Formatting.None));
             Waits = waitMs != 0 || IsForEvents;
@@ -68,7 +72,10 @@ namespace Tranca
             return isNew && (string)refusal.Problem["expectation"]?["code"] == "field";
         }
 
-        /// <summary>Null: it opens that session.</summary>
+        /// <summary>
+        /// Makes this a request in the session of a lease. <paramref name="session"/> is null for the request that opens that
+        /// session.
+        /// </summary>
         internal Request In(string session)
         {
             IsDetached = true;

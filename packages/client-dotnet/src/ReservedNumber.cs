@@ -14,39 +14,48 @@ namespace Tranca
         private readonly ICaller caller;
         private readonly string owner;
         private readonly Holdings holdings;
-        /// <summary>Null: this client has not reserved it.</summary>
+        /// <summary>The record that is watched for a loss. Null unless this client has reserved the number.</summary>
         private readonly Holding holding;
 
-        /// <summary>What is printed: the prefix and the number.</summary>
+        /// <summary>The number with its prefix, as it is printed on the document.</summary>
         public string Text { get; }
 
         /// <summary>The number without its prefix.</summary>
         public string Value { get; }
 
-        /// <summary>The year, month or day of its counter; empty if the numbers never begin again.</summary>
+        /// <summary>The year, month or day of the number's counter. Empty if the sequence never restarts.</summary>
         public string Period { get; }
 
-        /// <summary>The number was issued before and was returned, so larger numbers may be on documents already.</summary>
+        /// <summary>True if the number was issued before and returned, so larger numbers may already be on documents.</summary>
         public bool IsReissued { get; }
 
-        /// <summary>Only of a number in doubt: the key that <see cref="DepartAsync"/> got, or <c>holderLost</c>.</summary>
+        /// <summary>
+        /// For a number in doubt, the document's key that <see cref="DepartAsync"/> got, or <c>holderLost</c>. Otherwise null.
+        /// </summary>
         public string Document { get; }
 
-        /// <summary>Keep it with the document until the number is confirmed: any session can settle the number with it.</summary>
+        /// <summary>
+        /// A text with which any session can settle the number. Keep it with the document until the number is confirmed.
+        /// </summary>
         public string Reservation { get; }
 
-        /// <summary>Only of a chained sequence: the hash of the document before; empty for the first one.</summary>
+        /// <summary>In a chained sequence, the hash of the previous document. Empty for the first document.</summary>
         public string Previous { get; }
 
-        /// <summary>False once it is settled, sent or lost, and while the session is not sure, as after a sleep of the machine.</summary>
+        /// <summary>
+        /// True while the number is reserved. False once it is settled, sent or lost, and while the session is not guaranteed,
+        /// as after a sleep of the machine.
+        /// </summary>
         public bool IsHeld => holding != null && holdings.IsHeld(holding);
 
-        /// <summary>Canceled at once when it is lost, not when it is settled. Pass it to the work.</summary>
+        /// <summary>
+        /// A token that is canceled as soon as the number is lost, but not when it is settled. Pass it to the work.
+        /// </summary>
         public CancellationToken Lost => holding == null ? CancellationToken.None : holdings.TokenOf(holding);
 
         /// <summary>
-        /// <c>forced</c>, <c>idle</c>, <c>excluded</c>, <c>expired</c>, <c>ownerReleased</c>, <c>sessionLost</c>, <c>closed</c>
-        /// or <c>unknown</c>. Null: it is not lost.
+        /// The reason for the loss: <c>forced</c>, <c>idle</c>, <c>excluded</c>, <c>expired</c>, <c>ownerReleased</c>,
+        /// <c>sessionLost</c>, <c>closed</c> or <c>unknown</c>. Null while the number is not lost.
         /// </summary>
         public string LossReason => holding == null ? null : holdings.ReasonOf(holding);
 
@@ -68,7 +77,7 @@ namespace Tranca
             Previous = (string)result["previous"];
         }
 
-        /// <summary>It is used for good.</summary>
+        /// <summary>Confirms that the number is permanently used.</summary>
         public Task ConfirmAsync()
         {
             return SettleAsync("confirm", null);
@@ -80,14 +89,19 @@ namespace Tranca
             return SettleAsync("link", new { hash });
         }
 
-        /// <summary>It was not used. After <see cref="DepartAsync"/>, <paramref name="evidence"/> says what proves that.</summary>
+        /// <summary>
+        /// Returns the unused number to its sequence. After <see cref="DepartAsync"/>, <paramref name="evidence"/> must say
+        /// what proves that it is unused.
+        /// </summary>
         public Task RollbackAsync(string evidence = null)
         {
             return SettleAsync("rollback", evidence == null ? null : new { evidence });
         }
 
-        /// <summary>Call it before the document is sent. From then on the number does not return by itself.</summary>
-        /// <param name="document">By which the receiver knows the document.</param>
+        /// <summary>
+        /// Puts the number in doubt, so that it no longer returns by itself. Call it before the document is sent.
+        /// </summary>
+        /// <param name="document">The key by which the receiver knows the document.</param>
         public Task DepartAsync(string document)
         {
             HasDeparted = true;

@@ -10,32 +10,42 @@ using Newtonsoft.Json.Linq;
 
 namespace Tranca
 {
-    /// <summary>Whether a number has come back because a stored document has it. The text of an error only says where to look.</summary>
+    /// <summary>
+    /// Finds out whether a number's transaction has failed because a stored document already has that number. The text of the
+    /// error only says where to look.
+    /// </summary>
     internal sealed class RollbackCause
     {
         private const string Stored = "numberStored";
-        /// <summary>A violated key has the number, and no look explains why. If that happens again, the cluster passes over it.</summary>
+        /// <summary>
+        /// The cause if the violated key contains the number, but no stored document was found. If that recurs, the cluster
+        /// skips the number.
+        /// </summary>
         private const string NumberKey = "numberKey";
         private const string Violated = "keyViolated";
         private const string Other = "other";
-        /// <summary>MariaDB names no table, so many keys may have the name in its error.</summary>
+        /// <summary>
+        /// The limit on unique keys to search. MariaDB's error names no table, so the keys of many tables may match.
+        /// </summary>
         private const int KeysMax = 200;
-        /// <summary>A key with more values has too many ways to divide them among fewer columns.</summary>
+        /// <summary>
+        /// The limit on values in a violated key. With more, there are too many ways to assign them to the key's columns.
+        /// </summary>
         private const int ValuesMax = 10;
-        /// <summary>A number this far below the failing one counts as recent.</summary>
+        /// <summary>The greatest distance below the failing number at which another number counts as recently issued.</summary>
         private const int RecentMax = 100;
         private const int MessageMax = 2000;
         private const int LookS = 2;
         /// <summary>
-        /// A value that can be looked for. Other signs would need each engine's and each provider's escapes. An error shows <c>null</c>
-        /// for no value, and three dots at the end of one that is cut short.
+        /// Matches a value that is safe to search for. Other characters would need the escapes of each engine and provider. It
+        /// excludes <c>null</c>, and a value that the error has cut short with three dots.
         /// </summary>
         private const string PlainValue = @"\A(?!null\z|.*\.{3}\z)[\p{L}\p{N}_ ./#-]*\z";
 
         private readonly DrawnNumber number;
         private readonly Sequence sequence;
         private readonly Dialect dialect;
-        /// <summary>Null: no error was seen. Empty: it was not about a unique key.</summary>
+        /// <summary>The message about a violated unique key. Empty after any other error, and null if there was no error.</summary>
         private string violation;
         private string key = "";
         private string cause;
@@ -47,10 +57,13 @@ namespace Tranca
             this.dialect = dialect;
         }
 
-        /// <summary>Whether a look may find the number stored. It then joins no block, which has one cause for all its numbers.</summary>
+        /// <summary>
+        /// True if a stored document may have this number. The number is then returned alone, because a block has one cause for
+        /// all its numbers.
+        /// </summary>
         internal bool IsSuspect => key == "" ? sequence.HasDocument != null && !string.IsNullOrEmpty(violation) : IsInKey(number.Reservation);
 
-        /// <summary>Takes note of the error that has ended the transaction.</summary>
+        /// <summary>Records the error that has ended the transaction.</summary>
         internal void Note(Exception error)
         {
             var message = DriverErrors.ViolationOf(error, dialect);
@@ -58,7 +71,9 @@ namespace Tranca
             key = Regex.Match(violation, dialect.KeyValues).Groups[1].Value;
         }
 
-        /// <summary>Call it when the table has said that the number is aborted. It never throws.</summary>
+        /// <summary>
+        /// Searches for a stored document with the number, once the table has shown that it is uncommitted. It never throws.
+        /// </summary>
         internal async Task FindAsync(Sql sql, Action<Exception> onError)
         {
             if (sequence.HasDocument != null && number.Reservation.Companions.Count == 0)
@@ -76,8 +91,8 @@ namespace Tranca
         }
 
         /// <summary>
-        /// Completes the fields of a rollback. The protocol has no cause <c>numberKey</c>, so the evidence <c>duplicateKey</c>
-        /// tells it apart.
+        /// Adds the cause to the fields of a rollback. The protocol has no cause <c>numberKey</c>, so that is sent as
+        /// <c>keyViolated</c> with the evidence <c>duplicateKey</c>.
         /// </summary>
         internal JObject AddTo(JObject why)
         {
@@ -87,13 +102,15 @@ namespace Tranca
             return fields;
         }
 
-        /// <summary>A program may store the number as an integer, or with fewer zeros.</summary>
+        /// <summary>Returns true if the violated key contains the number, even as an integer or with fewer leading zeros.</summary>
         private bool IsInKey(BoundReservation one)
         {
             return key.Contains(one.Row.Value) || Regex.IsMatch(key, "(?<![0-9])0*" + Regex.Escape(one.Row.Value.TrimStart('0')) + "(?![0-9])");
         }
 
-        /// <summary>Whether the message has this text between the signs with which engines set the values of a key apart.</summary>
+        /// <summary>
+        /// Returns true if the error message has this text as a whole value, between the separators that engines use.
+        /// </summary>
         private bool IsValueInMessage(string text) => Regex.IsMatch(violation, "[(' -]" + Regex.Escape(text) + " *[)',-]");
 
         private async Task<string> OfErrorAsync(Sql sql)
@@ -115,7 +132,10 @@ namespace Tranca
             return trimmed.Intersect(forms).Any() && !whole[0].Row.Except(trimmed).Any(IsRecentNumber) ? Stored : unexplained;
         }
 
-        /// <summary>The known texts stay whole: a prefix or a company may have the separator.</summary>
+        /// <summary>
+        /// Splits the violated key into its values. The number, company and branch stay whole, because they may contain the
+        /// separator.
+        /// </summary>
         private List<string> SplitKey()
         {
             var separator = dialect.KeySeparator;
@@ -145,7 +165,10 @@ namespace Tranca
             return decimal.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var parsed) ? parsed : (decimal?)null;
         }
 
-        /// <summary>Looks into each unique key that the message may be about. Empty: nobody can look.</summary>
+        /// <summary>
+        /// Searches each unique key that the message may be about for a row with these values. The result is empty if no search
+        /// is possible.
+        /// </summary>
         private async Task<List<KeyLook>> LookUpAsync(Sql sql, List<string> values)
         {
             var looks = new List<KeyLook>();
@@ -172,7 +195,10 @@ namespace Tranca
             return looks;
         }
 
-        /// <summary>All ways to join neighboring values so that <paramref name="columns"/> are left.</summary>
+        /// <summary>
+        /// Returns all ways to join neighboring values into <paramref name="columns"/> values, because a value may contain the
+        /// separator.
+        /// </summary>
         private IEnumerable<IEnumerable<string>> Divide(List<string> values, int columns)
         {
             if (columns == 1) return new[] { new[] { string.Join(dialect.KeySeparator, values) } };
@@ -180,7 +206,10 @@ namespace Tranca
                 .Select(rest => new[] { string.Join(dialect.KeySeparator, values.Take(size)) }.Concat(rest)));
         }
 
-        /// <summary>A column of the application's table, which can have any type. Only a text or a number can hold a document's number.</summary>
+        /// <summary>
+        /// Reads a column of the application's table, which can have any type. A value that is neither text nor number becomes
+        /// an empty text.
+        /// </summary>
         private static object TextOf(DbDataReader reader, int column)
         {
             try
@@ -198,12 +227,12 @@ namespace Tranca
 
         private static string ListOf(IEnumerable<string> texts) => "'" + string.Join("', '", texts) + "'";
 
-        /// <summary>The result of a look into one unique key.</summary>
+        /// <summary>The result of the search in one unique key.</summary>
         private sealed class KeyLook
         {
-            /// <summary>How many columns the key has.</summary>
+            /// <summary>The number of columns in the key.</summary>
             internal int Columns;
-            /// <summary>The columns of the row that has the error's values. Null: there is none.</summary>
+            /// <summary>The columns of the row that has the error's values, or null if there is no such row.</summary>
             internal List<string> Row;
         }
     }

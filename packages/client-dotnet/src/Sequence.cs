@@ -5,7 +5,7 @@ using Newtonsoft.Json.Linq;
 
 namespace Tranca
 {
-    /// <summary>Which counter is meant, and how its sequence is defined if there is none yet. Only the name is required.</summary>
+    /// <summary>Names a counter, and defines its sequence in case that does not exist yet. Only the name is required.</summary>
     /// <example><code>
     /// var number = await maria.ReserveAsync(new Sequence("nf") { Company = "01", Period = "2025" });
     /// </code></example>
@@ -21,18 +21,26 @@ namespace Tranca
         public string Name { get; }
 
         /// <summary>
-        /// Each company has numbers of its own. Null counts as omitted. For a counter without a company beside counters that have
-        /// one, set <c>""</c>.
+        /// The company, which has its own counter. Null counts as omitted. For a counter without a company beside counters that
+        /// have one, set <c>""</c>.
         /// </summary>
         public string Company { get; set; }
 
-        /// <summary>Each branch of the company has numbers of its own. Null and <c>""</c> are as in <see cref="Company"/>.</summary>
+        /// <summary>
+        /// The branch, which has its own counter within the company. Null and <c>""</c> mean the same as in
+        /// <see cref="Company"/>.
+        /// </summary>
         public string Branch { get; set; }
 
-        /// <summary>For a backdated document: <c>2025</c>, <c>2025-12</c> or <c>2025-12-31</c>. Null: the current period.</summary>
+        /// <summary>
+        /// The period of a backdated document: <c>2025</c>, <c>2025-12</c> or <c>2025-12-31</c>. Default: the current period.
+        /// </summary>
         public string Period { get; set; }
 
-        /// <summary>A new sequence gets this many decimal digits. One that exists must have this width, and keeps the rest.</summary>
+        /// <summary>
+        /// The number of decimal digits of a new sequence. An existing sequence must have this width, and keeps the rest of its
+        /// definition.
+        /// </summary>
         public int? Width { get; set; }
 
         /// <summary>
@@ -44,15 +52,20 @@ namespace Tranca
         /// </summary>
         public object Spec { get; set; }
 
-        /// <summary>The largest number in use: a counter that is not there yet starts after it. Zero means the start of the sequence.</summary>
+        /// <summary>
+        /// The largest number that is already in use. A new counter starts after it. Zero means the start of the sequence.
+        /// </summary>
         public string StartAfter { get; set; }
 
-        /// <summary>After this time a reservation ends. Null: as the definition says. A draw has its own time.</summary>
+        /// <summary>
+        /// The time after which a reservation ends. Default: the time in the sequence's definition. It does not apply to a
+        /// draw.
+        /// </summary>
         public TimeSpan? ReservationTime { get; set; }
 
         /// <summary>
-        /// Looks whether a stored document has a number that comes back from a transaction, which is then set aside. The function
-        /// may run in the background. It must use the connection that it gets, and leave it open.
+        /// A function that says whether a stored document has a number whose transaction has failed. Such a number is not
+        /// issued again. The function may run in the background. It must use the connection that it gets, and leave it open.
         /// </summary>
         public Func<DbConnection, DrawnNumber, Task<bool>> HasDocument { get; set; }
 

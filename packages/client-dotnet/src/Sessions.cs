@@ -8,8 +8,8 @@ using Newtonsoft.Json.Linq;
 namespace Tranca
 {
     /// <summary>
-    /// One session after another. A lost session is followed by a new one at once, and an attempt that fails by another one after
-    /// a pause. The new session opens only after the lost one is ended.
+    /// The successive sessions of a connector. When a session is lost, it ends that session at the cluster and opens a new one.
+    /// A failed attempt is repeated after a pause.
     /// </summary>
     internal sealed class Sessions : ICaller
     {
@@ -17,7 +17,9 @@ namespace Tranca
         private const int PauseMinMs = 100;
         private const int PauseMaxMs = 5000;
         private const int LookMs = 100;
-        /// <summary>How long one attempt looks for a gateway. Callers have their own limit.</summary>
+        /// <summary>
+        /// The time for which one attempt to open a session looks for a gateway. A waiting call has its own time limit.
+        /// </summary>
         private static readonly TimeSpan Attempt = TimeSpan.FromSeconds(30);
 
         private readonly Func<Caller> newCaller;
@@ -26,16 +28,21 @@ namespace Tranca
         private readonly Action onLost;
         private readonly CancellationTokenSource closed = new CancellationTokenSource();
         private readonly object guard = new object();
-        /// <summary>It fails only if the cluster refuses the session, or the connector is closed.</summary>
+        /// <summary>
+        /// The source of the current session. It fails only if the cluster refuses the session, or if the connector is closed.
+        /// </summary>
         private TaskCompletionSource<Client> opened;
         /// <summary>
         /// The outage detector of the current session, which may still be opening. Null without
         /// <see cref="ClientOptions.FailFast"/>.
         /// </summary>
         private OutageDetector outage;
-        /// <summary>Of the latest attempt. It knows what each address has answered.</summary>
+        /// <summary>The caller of the latest attempt to open a session. It knows what each address has answered.</summary>
         private volatile Caller searching;
-        /// <summary>It is ended before each new session, until the cluster itself has opened one. Null: there is none.</summary>
+        /// <summary>
+        /// The lost session that the cluster may still have, or null. Each new attempt ends it first, until a session opens
+        /// outside emergency mode.
+        /// </summary>
         private volatile LostSession unended;
 
         internal Sessions(string gateways, string @namespace, ClientOptions options, Action onLost)
@@ -44,7 +51,7 @@ namespace Tranca
             this.options = options;
             this.onLost = onLost;
             newCaller = () => Client.CallerOf(gateways, options, Attempt);
-            // A wrong address or file is an error of the constructor.
+            // Make the first caller here, so that the constructor throws for a wrong address or certificate file.
             searching = newCaller();
             ExpectSession();
             Start(searching);
@@ -55,7 +62,7 @@ namespace Tranca
         /// <summary>True while the gateway of the open session is in emergency mode, and so works without the cluster.</summary>
         internal bool IsEmergency => Open?.Caller.IsAlone == true;
 
-        /// <summary>Null: no session is open.</summary>
+        /// <summary>The open session, or null if there is none.</summary>
         internal Client Open
         {
             get
@@ -94,7 +101,10 @@ namespace Tranca
             throw searching.Unreachable();
         }
 
-        /// <summary>The same, for what a gateway does not do in an emergency. There the request would wait all day.</summary>
+        /// <summary>
+        /// Waits for an open session whose gateway is not in emergency mode. In that mode, a request for a lock or a number
+        /// would be retried without end.
+        /// </summary>
         internal async Task<Client> WithClusterAsync(CancellationToken cancellation, int limitMs = int.MaxValue)
         {
             var waited = Stopwatch.StartNew();
@@ -124,7 +134,7 @@ namespace Tranca
             return await answer.ConfigureAwait(false);
         }
 
-        /// <summary>Gives the client that must be closed; null: there is none.</summary>
+        /// <summary>Stops opening sessions. Returns the open session, which the caller must close, or null.</summary>
         internal Client Stop()
         {
             closed.Cancel();
@@ -135,7 +145,10 @@ namespace Tranca
             }
         }
 
-        /// <summary>The caller waits only while a session is open. The confirmation goes on without it.</summary>
+        /// <summary>
+        /// Sends the confirmation of a number. If no session is open, it throws <c>unreachable</c>, and the confirmation
+        /// continues in the background.
+        /// </summary>
         private async Task<JObject> ConfirmAsync(Request request)
         {
             var sessionless = new TaskCompletionSource<JObject>(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -157,7 +170,8 @@ namespace Tranca
                 var current = Current();
                 if (!current.IsCompleted) onWait();
                 var client = await current.ConfigureAwait(false);
-                // A gateway in an emergency cannot confirm it, and keeps its session all day.
+                // Stop the caller's wait in emergency mode, in which the gateway cannot confirm a number and the session does
+                // not end.
                 if (client.Caller.IsAlone) onWait();
                 try
                 {
@@ -170,7 +184,7 @@ namespace Tranca
             }
         }
 
-        /// <summary>A session that has ended is replaced first.</summary>
+        /// <summary>Returns the task of the current session. If that session has ended, it starts to open the next one.</summary>
         private Task<Client> Current()
         {
             lock (guard)
@@ -179,7 +193,7 @@ namespace Tranca
                 if (HasEnded || task.Status != TaskStatus.RanToCompletion || !task.Result.Caller.HasEnded) return task;
                 ExpectSession();
                 var lost = task.Result.Caller;
-                // While an earlier one is not ended, the cluster has not known a later one.
+                // Keep an earlier lost session. Any later one was opened in emergency mode, so the cluster does not know it.
                 if (lost.IsGivenUp && unended == null) unended = new LostSession(lost.Session, options);
                 lost.Disconnect();
                 Start(null);
@@ -194,7 +208,7 @@ namespace Tranca
             if (options.FailFast) outage = new OutageDetector(options.Patience, opened.Task, outage);
         }
 
-        /// <summary>The work must not join a transaction of whoever has noticed the loss.</summary>
+        /// <summary>Opens a session in the background, outside any transaction of the task that has noticed the loss.</summary>
         private void Start(Caller first)
         {
             _ = NumberTable.WithoutContext(() => OpenAsync(first));

@@ -9,7 +9,7 @@ using System.Threading.Tasks;
 
 namespace Tranca
 {
-    /// <summary>The values of a statement of <see cref="Dialect"/>.</summary>
+    /// <summary>The values for the placeholders in a statement of <see cref="Dialect"/>.</summary>
     internal sealed class Row
     {
         internal string Counter;
@@ -24,7 +24,7 @@ namespace Tranca
     /// <summary>Runs the statements of a <see cref="Dialect"/> on one connection, with the placeholders of its provider.</summary>
     internal sealed class Sql
     {
-        /// <summary>The same size for each value: SQL Server makes a plan for each size.</summary>
+        /// <summary>The declared size of every text parameter. SQL Server makes a separate plan for each size.</summary>
         private const int TextSize = 100;
         private static readonly Regex Placeholder = new Regex(@"(?<!:):(\w+)");
         private static readonly Regex Plain = new Regex(@"\A[A-Za-z0-9_./#-]*\z");
@@ -36,16 +36,18 @@ namespace Tranca
 
         internal DbTransaction Transaction => transaction;
 
-        /// <summary>Each statement runs on the calling thread, so its task is complete when the call returns.</summary>
+        /// <summary>
+        /// True if each statement runs on the calling thread, so that its task is complete when the call returns.
+        /// </summary>
         internal bool Blocks { get; set; }
 
-        /// <summary>Null: the provider's default. ADO.NET counts in seconds.</summary>
+        /// <summary>The time limit for each statement in seconds, or null for the provider's default.</summary>
         internal int? TimeoutS { get; set; }
 
-        /// <summary>Each statement is a transaction at READ COMMITTED.</summary>
+        /// <summary>True if each statement runs in its own transaction, at READ COMMITTED.</summary>
         internal bool CommitsEach { get; set; }
 
-        /// <summary>Called before each statement.</summary>
+        /// <summary>A callback that runs before each statement.</summary>
         internal Action OnStep { get; set; }
 
         internal Sql(DbConnection connection, DbTransaction transaction = null)
@@ -54,7 +56,10 @@ namespace Tranca
             this.transaction = transaction;
         }
 
-        /// <summary>Providers throw the second one for a connection that has broken, or a transaction that has ended.</summary>
+        /// <summary>
+        /// Returns true for an error of the database. Providers throw <see cref="InvalidOperationException"/> for a broken
+        /// connection or an ended transaction.
+        /// </summary>
         internal static bool IsFailure(Exception error)
         {
             return error is DbException || error is InvalidOperationException;
@@ -85,13 +90,13 @@ namespace Tranca
                 statement, @"\{\w+\}", found => found.Value == "{counter}" ? counter : string.Join(", ", rows.Select(items[found.Value])));
         }
 
-        /// <summary>Returns the number of rows as the provider counts it.</summary>
+        /// <summary>Runs a statement, and returns the provider's count of changed rows.</summary>
         internal Task<int> ExecuteAsync(string statement, Row row = null)
         {
             return RunAsync(statement, row, command => Blocks ? Task.FromResult(command.ExecuteNonQuery()) : command.ExecuteNonQueryAsync());
         }
 
-        /// <summary>Returns the error of a statement that may fail; null: there was none.</summary>
+        /// <summary>Runs a statement that may fail. Returns its error, or null if it has succeeded.</summary>
         internal async Task<DbException> TryAsync(string statement, Row row = null)
         {
             try
@@ -111,7 +116,10 @@ namespace Tranca
             return rows.Count == 0 ? 0 : Whole(rows[0][0]);
         }
 
-        /// <summary><paramref name="read"/> replaces the provider's way to get the value of a column.</summary>
+        /// <summary>
+        /// Runs a query, and returns its rows. If given, <paramref name="read"/> reads each column instead of the provider's
+        /// default.
+        /// </summary>
         internal Task<List<object[]>> QueryAsync(string statement, Row row = null, Func<DbDataReader, int, object> read = null)
         {
             return RunAsync(statement, row, async command =>
@@ -157,7 +165,10 @@ namespace Tranca
             }
         }
 
-        /// <summary>Each placeholder has a parameter of its own, so it does not matter whether the provider binds by name.</summary>
+        /// <summary>
+        /// Adds a parameter, and returns its placeholder. No parameter is used twice, so the provider may bind by name or by
+        /// position.
+        /// </summary>
         private static string Bind(DbCommand command, object value)
         {
             var sign = SignOf(command.GetType().Name);
@@ -176,7 +187,9 @@ namespace Tranca
             return sign == "?" ? sign : sign + name;
         }
 
-        /// <summary>Null: a provider, or a wrapper around one, whose placeholders are not known.</summary>
+        /// <summary>
+        /// Returns the character with which a provider's placeholders begin, or null for an unknown provider or wrapper.
+        /// </summary>
         private static string SignOf(string command)
         {
             switch (command)

@@ -15,20 +15,24 @@ namespace Tranca
     }
 
     /// <summary>
-    /// Lets the cluster compare a table with what it remembers (docs/internals/numbers.md). The cluster says which rows to count, and it
-    /// alone decides.
+    /// Lets the cluster check whether a table has gone back in time (docs/internals/numbers.md). The cluster says which rows to
+    /// count, and decides from the counts.
     /// </summary>
     internal sealed class TableCheck
     {
-        /// <summary>How long a check waits for each answer of the cluster, while it holds a connection.</summary>
+        /// <summary>
+        /// The time limit for each answer of the cluster. It is short, because the check holds a database connection meanwhile.
+        /// </summary>
         private const int AnswerMs = 2000;
         private const int StatementTimeoutS = 15;
-        /// <summary>The counters of one request.</summary>
+        /// <summary>The limit on counters in one report of the committed numbers.</summary>
         private const int CommittedMax = 250;
-        /// <summary>The cluster hears of a failed check at most this often.</summary>
+        /// <summary>The shortest interval between two reports of a failed check.</summary>
         private const int FailureMs = 10000;
         private const int TextBytesMax = 200;
-        /// <summary>A check that writes no mark looks for this row instead.</summary>
+        /// <summary>
+        /// The row with the database's id. A read-only check looks for this row instead of a mark that it has written.
+        /// </summary>
         private static readonly Row IdRow = new Row { Counter = "#database", Value = "#" };
 
         private readonly ICaller caller;
@@ -36,7 +40,9 @@ namespace Tranca
         private readonly Action<Exception> onError;
         private volatile bool hasPassed;
         private volatile Stopwatch sinceFailure;
-        /// <summary>The last restore after which the cluster was told the committed numbers.</summary>
+        /// <summary>
+        /// The time of the cluster's last restore for which this client has already reported its committed numbers.
+        /// </summary>
         private volatile string restoredMs;
 
         internal TableCheck(ICaller caller, Action<Exception> onError)
@@ -45,7 +51,10 @@ namespace Tranca
             this.onError = onError;
         }
 
-        /// <summary>Takes note of an answer to <c>sequence.inDoubt</c>, and returns whether it asks for a check.</summary>
+        /// <summary>
+        /// Returns true if an answer to <c>sequence.inDoubt</c> asks for a check. After a restore of the cluster, it first
+        /// reports the committed numbers.
+        /// </summary>
         internal async Task<bool> NoteAsync(long database, Dialect dialect, JObject page)
         {
             var lastRestoreMs = (string)page["restoredMs"];
@@ -54,7 +63,7 @@ namespace Tranca
             return (bool?)page["checkDue"] == true && !IsFinal(dialect);
         }
 
-        /// <summary>Lets <c>tranca doctor</c> name the error.</summary>
+        /// <summary>Reports the error of a failed check to the cluster, so that <c>tranca doctor</c> can show it.</summary>
         internal void ReportFailure(long database, Exception error)
         {
             if (sinceFailure?.ElapsedMilliseconds < FailureMs) return;
@@ -62,7 +71,10 @@ namespace Tranca
             _ = TellAsync(new { database, failure = Cut(DriverErrors.SummaryOf(error)) });
         }
 
-        /// <summary>Lets other clients return these reservations after a failover, if this process has ended by then.</summary>
+        /// <summary>
+        /// Tells the cluster that these reservations are uncommitted. Other clients can then return them even after a failover
+        /// of the database.
+        /// </summary>
         internal async Task ReportUncommittedAsync(long database, List<long> ids)
         {
             for (var at = 0; at < ids.Count; at += BoundReservation.BlockMax)
@@ -71,7 +83,10 @@ namespace Tranca
             }
         }
 
-        /// <summary>For a table in its recorded place. It opens also without an answer, because the background checks it later.</summary>
+        /// <summary>
+        /// Returns true if the cluster takes a table in its recorded place for a copy. Returns false after an error, because
+        /// the background checks the table again.
+        /// </summary>
         internal async Task<bool> IsCopyAsync(long database, Dialect dialect, Sql sql)
         {
             try
@@ -85,7 +100,10 @@ namespace Tranca
             }
         }
 
-        /// <summary>The connection must be in no transaction. After an error of the database or the cluster, nothing was checked.</summary>
+        /// <summary>
+        /// Checks the table on a connection without a transaction. If the database or the cluster fails, it throws, and nothing
+        /// is checked.
+        /// </summary>
         internal async Task<CheckResult> RunAsync(long database, Dialect dialect, Sql sql, string start = null)
         {
             if (IsFinal(dialect)) return CheckResult.Checked;
@@ -137,7 +155,10 @@ namespace Tranca
             return CheckResult.Checked;
         }
 
-        /// <summary>The list ends early if a statement has not seen the mark, as on a replica that lags.</summary>
+        /// <summary>
+        /// Counts the rows in each span of numbers. The list ends early if a statement does not see the mark, as on a lagging
+        /// replica.
+        /// </summary>
         private static async Task<JArray> CountAsync(Dialect dialect, Sql sql, JToken spans, Row mark)
         {
             var counts = new JArray();
@@ -161,7 +182,7 @@ namespace Tranca
         private static string Cut(string text)
         {
             var bytes = Encoding.UTF8.GetBytes(text);
-            // Half a character becomes the replacement character.
+            // Remove the replacement character that remains if the cut has split a character.
             return Encoding.UTF8.GetString(bytes, 0, Math.Min(bytes.Length, TextBytesMax)).TrimEnd('\uFFFD');
         }
 
@@ -183,7 +204,9 @@ namespace Tranca
             return caller.SendAsync(request);
         }
 
-        /// <summary>A file does not go back while it is open.</summary>
+        /// <summary>
+        /// Returns true if the table needs no further check. A SQLite file cannot go back in time while it is open.
+        /// </summary>
         private bool IsFinal(Dialect dialect)
         {
             return DatabaseServer.IsFile(dialect) && hasPassed;

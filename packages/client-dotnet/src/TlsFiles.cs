@@ -15,11 +15,14 @@ using System.Text.RegularExpressions;
 
 namespace Tranca
 {
-    /// <summary>The authority and the certificate of <see cref="ClientOptions"/>, as their files are now.</summary>
+    /// <summary>Reads the certificate files that <see cref="ClientOptions"/> names, and notices when they change.</summary>
     internal sealed class TlsFiles
     {
         private const string ServerUsage = "1.3.6.1.5.5.7.3.1";
-        /// <summary>Windows may report the second one: the authority has no constraint for the URI in a member's certificate.</summary>
+        /// <summary>
+        /// The chain flags that are no fault. Windows may report the second one, because the authority has no constraint for
+        /// the URI in a member's certificate.
+        /// </summary>
         private const X509ChainStatusFlags NoFault = X509ChainStatusFlags.UntrustedRoot | X509ChainStatusFlags.HasNotDefinedNameConstraint;
         private static readonly Regex Pem = new Regex("-----BEGIN CERTIFICATE-----([^-]*)-----END CERTIFICATE-----");
 
@@ -46,7 +49,7 @@ namespace Tranca
 #endif
         }
 
-        /// <summary>Changes when a file does.</summary>
+        /// <summary>A text that changes whenever one of the files is modified.</summary>
         internal string Stamp =>
             string.Join(" ", new[] { authority, certificate, key }.Where(file => file != null)
                 .Select(file => File.GetLastWriteTimeUtc(file).Ticks));
@@ -54,7 +57,8 @@ namespace Tranca
         /// <exception cref="IOException">A file cannot be read, or the key is not that of the certificate.</exception>
         internal HttpClientHandler NewHandler(Uri gateway)
         {
-            // .NET Framework opens two connections to a server: two requests that wait would hold up all others.
+            // Raise the limit of two connections that .NET Framework has. Two waiting requests would otherwise block all
+            // others.
             var handler = new HttpClientHandler { MaxConnectionsPerServer = int.MaxValue };
             if (certificate != null) handler.ClientCertificates.Add(Read(certificate, ReadOwn));
             if (authority == null) return handler;
@@ -95,7 +99,7 @@ namespace Tranca
 #if NET
             if (key != null)
             {
-                // Windows takes no key that is only in memory.
+                // Convert the pair to PKCS #12, because Windows refuses a key that exists only in memory.
                 using (var pair = X509Certificate2.CreateFromPemFile(certificate, key))
                 {
                     return new X509Certificate2(pair.Export(X509ContentType.Pkcs12));
@@ -114,7 +118,10 @@ namespace Tranca
             return roots.Length > 0 ? roots : throw new FormatException("it has no certificate, expected PEM");
         }
 
-        /// <summary>Only these authorities count, and only for this client.</summary>
+        /// <summary>
+        /// Throws unless the gateway's certificate comes from one of these authorities. The machine's own authorities do not
+        /// count.
+        /// </summary>
         private static bool MustTrust(X509Certificate2[] roots, X509Certificate2 shown, X509Chain sent, SslPolicyErrors errors)
         {
             errors &= ~SslPolicyErrors.RemoteCertificateChainErrors;

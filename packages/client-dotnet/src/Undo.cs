@@ -4,7 +4,7 @@ using Newtonsoft.Json.Linq;
 
 namespace Tranca
 {
-    /// <summary>The requests that give back what an operation has granted.</summary>
+    /// <summary>Builds the requests that release what an operation has granted.</summary>
     internal static class Undo
     {
         private static readonly string[] Returns =
@@ -24,7 +24,7 @@ namespace Tranca
 
         internal static bool Exists(string operation)
         {
-            // A code has no count: its release would also end an earlier reservation of the same owner.
+            // A reserved code cannot be undone, because its release would also end an earlier reservation of the same owner.
             return operation == "sequence.reserve" || (ReleaseOf(operation) != null && operation != "code.reserve");
         }
 
@@ -35,7 +35,7 @@ namespace Tranca
             return Request.Command(path, owner, new { database = (long?)asked["database"] }, HttpMethod.Put);
         }
 
-        /// <summary>The fields that name a lock, permits, a code or a license that was granted.</summary>
+        /// <summary>Returns the fields with which a release names a granted lock, permits, code or license.</summary>
         internal static JObject FieldsOf(string operation, JObject asked, JObject result)
         {
             switch (operation)

@@ -42,7 +42,7 @@ namespace Tranca
         /// <summary>The fencing token of this object's last acquisition, renewal or take-over, or 0. A save needs it.</summary>
         public long Token => (long)grant["token"];
 
-        /// <summary>Since when the user has the lease, as of the call that set <see cref="Token"/>.</summary>
+        /// <summary>The time at which the user got the lease, as of the call that set <see cref="Token"/>.</summary>
         public DateTimeOffset Since => DateTimeOffset.FromUnixTimeMilliseconds((long)grant["sinceMs"]);
 
         /// <summary>When the lease ends, as of the call that set <see cref="Token"/>.</summary>
@@ -127,7 +127,7 @@ namespace Tranca
             return owner.RunBlockAsync(new LockOptions { Wait = TimeSpan.Zero }, names.ToArray(), held => work(held), cancellationToken);
         }
 
-        /// <summary>The same, for work without a result.</summary>
+        /// <summary>Runs work without a result under the user's lease.</summary>
         public Task SaveAsync(long token, Func<LockScope, Task> work, CancellationToken cancellationToken = default(CancellationToken))
         {
             if (work == null) throw new ArgumentNullException(nameof(work));
@@ -170,7 +170,7 @@ namespace Tranca
         /// <summary>The application that has taken the lease for the user.</summary>
         public string Application => (string)fields["client"];
 
-        /// <summary>Since when the user has the lease.</summary>
+        /// <summary>The time at which the user got the lease.</summary>
         public DateTimeOffset Since => DateTimeOffset.FromUnixTimeMilliseconds((long)fields["sinceMs"]);
 
         /// <summary>When the lease ends, unless the user renews it.</summary>
