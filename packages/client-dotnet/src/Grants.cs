@@ -45,7 +45,7 @@ namespace Tranca
             {
                 var holding = Holding.Of(operation, owner, asked, result, sentMs);
                 var isRaced = Holdings.Add(holding, FreshOf(holding, asked, result)) != lists;
-                if (isRaced && !caller.IsAlone) _ = Quietly(Watch.CheckAsync(holding));
+                if (isRaced && !caller.IsAlone) Watch.CheckSoon(holding);
                 return holding;
             };
         }

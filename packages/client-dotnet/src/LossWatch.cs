@@ -22,6 +22,9 @@ namespace Tranca
 
         private readonly Caller caller;
         private readonly Holdings holdings;
+        /// <summary>The new grants that wait for the next request of <see cref="CheckSoon"/>.</summary>
+        private readonly List<Holding> due = new List<Holding>();
+        private bool isChecking;
 
         internal LossWatch(Caller caller, Holdings holdings)
         {
@@ -60,11 +63,36 @@ namespace Tranca
         }
 
         /// <summary>
-        /// Checks one new grant at once. The open check began before the grant's answer came, and so may have missed its loss.
+        /// Checks a new grant whose loss the open check may have missed, because it began before the grant's answer came. Grants
+        /// that arrive during one such request share the next one.
         /// </summary>
-        internal async Task CheckAsync(Holding holding)
+        internal void CheckSoon(Holding holding)
         {
-            var all = holding.Entries.Keys.Select(name => Tuple.Create(holding, name)).ToList();
+            lock (due)
+            {
+                due.Add(holding);
+                if (!isChecking) _ = NumberTable.WithoutContext(CheckDueAsync);
+                isChecking = true;
+            }
+        }
+
+        private async Task<bool> CheckDueAsync()
+        {
+            while (true)
+            {
+                List<Tuple<Holding, string>> all;
+                lock (due)
+                {
+                    all = due.Where(one => one.IsOpen).SelectMany(one => one.Entries.Keys.Select(name => Tuple.Create(one, name))).ToList();
+                    due.Clear();
+                    if (all.Count == 0) return isChecking = false;
+                }
+                await Grants.Quietly(CheckAsync(all)).ConfigureAwait(false);
+            }
+        }
+
+        private async Task CheckAsync(List<Tuple<Holding, string>> all)
+        {
             for (var at = 0; at < all.Count; at += Page)
             {
                 var page = all.GetRange(at, Math.Min(Page, all.Count - at));
