@@ -102,7 +102,7 @@ export class Callers {
 
   async close(): Promise<void> {
     clearInterval(this.#timer)
-    await Promise.all([...this.#callers.values()].map((caller) => caller.admin.close()))
+    await Promise.all(this.#callers.values().map((caller) => caller.admin.close()))
     this.#callers.clear()
   }
 

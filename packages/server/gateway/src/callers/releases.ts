@@ -54,8 +54,7 @@ export class Releases {
   subscribe(namespace: string, session: number, listener: Listener): { watch: Watch; stop: () => void } {
     const feed = this.#feeds.get(namespace) ?? this.#open(namespace)
     const { watch, bySession } = feed
-    const listeners = bySession.get(session) ?? new Set()
-    bySession.set(session, listeners.add(listener))
+    const listeners = bySession.getOrInsert(session, new Set()).add(listener)
     clearTimeout(feed.idleTimer)
     const stop = () => {
       listeners.delete(listener)

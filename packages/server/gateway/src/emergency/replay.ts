@@ -53,7 +53,7 @@ export async function replayCommand({
 export const isUnanswered = (error: unknown): boolean =>
   error instanceof TrancaError && statusOf(error.code) === 503
 
-export const textOf = (key: Uint8Array): string => Buffer.from(key).toString('hex')
+export const textOf = (key: Uint8Array): string => key.toHex()
 
 /**
  * Runs `work` for each item, with at most `AT_ONCE` calls in parallel. After the first error, no further item is

@@ -17,7 +17,7 @@ export class InUse {
   }, limits.unitRenewMs).unref()
 
   add(grant: Grant, onLost: () => void): void {
-    this.#requests.set(grant, (this.#requests.get(grant) ?? new Set()).add(onLost))
+    this.#requests.getOrInsert(grant, new Set()).add(onLost)
     if (this.#renewedMs.has(grant)) return this.#renewIfDue(grant)
     this.#renewedMs.set(grant, performance.now())
     grant.signal.addEventListener('abort', () => {

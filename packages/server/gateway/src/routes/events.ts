@@ -40,11 +40,10 @@ export async function sendEvents(exchange: Exchange, caller: Caller): Promise<vo
  * @throws TrancaError if no node accepts the watch in time
  */
 export async function awaitStart(watch: Watch): Promise<void> {
-  let timer: NodeJS.Timeout | undefined
-  const late = new Promise<never>((_, reject) => {
-    timer = setTimeout(() => reject(new HttpError(503, 'noLeader', 'no node has answered')), limits.answerMs)
-  })
-  await Promise.race([watch.started(), late]).finally(() => clearTimeout(timer))
+  const { promise: late, reject } = Promise.withResolvers<never>()
+  const giveUp = () => reject(new HttpError(503, 'noLeader', 'no node has answered'))
+  using _timer = setTimeout(giveUp, limits.answerMs)
+  await Promise.race([watch.started(), late])
 }
 
 /**

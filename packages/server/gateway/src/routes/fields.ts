@@ -163,7 +163,7 @@ function mustBeObject(value: unknown, where: string): Values {
 /** Converts the result of an operation into a value that JSON can represent: byte arrays become Base64 strings. */
 export function toJson(value: unknown): unknown {
   if (!hasBytes(value)) return value
-  if (value instanceof Uint8Array) return Buffer.from(value).toString('base64')
+  if (value instanceof Uint8Array) return value.toBase64()
   if (Array.isArray(value)) return value.map(toJson)
   if (typeof value !== 'object' || value === null) return value
   return Object.fromEntries(Object.entries(value).map(([name, item]) => [name, toJson(item)]))
