@@ -21,5 +21,10 @@ export async function startCluster(t: Test) {
     await admin.request({ op: 'key.install', file: kitKey(vendor.privateKeyPem) })
     await admin.close()
   }
-  return { directory, cluster, gateway, installKey }
+  /** Returns the number of commands that the cluster has executed. Each one takes at most one Raft entry. */
+  const commands = async () => {
+    const text = await (await fetch(`http://${cluster.members[0]!.admin}/metrics`)).text()
+    return Number(/^tranca_commands_total\S* (\d+)/m.exec(text)![1])
+  }
+  return { directory, cluster, gateway, installKey, commands }
 }

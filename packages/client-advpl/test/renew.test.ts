@@ -1,5 +1,6 @@
 // Needs: kit
 import { connect } from '@tranca/client'
+import { until } from '@tranca/tool/until'
 import t from 'tap'
 import { ApplicationServer } from './advpl/server.ts'
 import { readProgram } from './advpl/tree.ts'
@@ -47,4 +48,25 @@ await t.test('a lease has the same key in every client', async (t) => {
   t.equal(await call('U_TrLeaseRenew', -5, 'chave'), true)
   t.equal(await other.lockLease('ação', { key: 'outra' }).tryAcquire(60_000, { waitMs: 60_000 }), true)
   t.equal(await call('U_TrLeaseRenew', 0, 'chave'), 'notHolder')
+})
+
+await t.test('threads that wait for a chain send no command again', async (t) => {
+  t.setTimeout(200_000)
+  const { gateway, commands } = await startCluster(t)
+  const server = new ApplicationServer(readProgram(source), gateway.url, { namespace: 'erp' })
+  const chain = (user: string) => server.thread(user).run('U_TrChain', 'SF2', 'F2_DOC')
+  t.equal(await chain('Ana'), '000001')
+  const waiters = Array.from({ length: 100 }, (_, at) => chain(`user${at}`))
+  const asked = () => server.sent.filter(({ what }) => what.startsWith('POST /v1/locks'))
+  const haveAsked = (times: number) => {
+    const byKey = Map.groupBy(asked(), ({ headers }) => headers['Idempotency-Key'])
+    return [...byKey.values()].filter(({ length }) => length >= times).length === waiters.length
+  }
+  await until('each thread has got a 202', () => haveAsked(2), { pollMs: 100, timeoutMs: 60_000 })
+  const before = await commands()
+  await until('each thread has got another 202', () => haveAsked(3), { pollMs: 100, timeoutMs: 60_000 })
+  const count = (await commands()) - before
+  t.ok(count <= 5, `${count} commands, which renew the session`)
+  await fetch(`${gateway.url}/v1/sessions/${asked()[0]!.headers['Tranca-Session']}`, { method: 'DELETE' })
+  t.strictSame(new Set(await Promise.all(waiters)), new Set(['']))
 })

@@ -15,7 +15,7 @@ import { source } from './source.ts'
 
 t.setTimeout(800_000)
 
-const { cluster, gateway, installKey } = await startCluster(t)
+const { cluster, gateway, installKey, commands } = await startCluster(t)
 // Install a license key, because the example in the README takes a license.
 await installKey()
 
@@ -301,6 +301,22 @@ async function draws(t: Test, engine: Engine, database: Postgres | MariaDb): Pro
     isAway = false
     t.equal(await knowing.run('U_TrSettle'), true, 'the next call tries again')
     t.strictSame([await stateOf('000013'), await stateOf('000014')], ['inDoubt', 'free'])
+  })
+
+  await t.test('a lock and a draw make four commands', async (t) => {
+    const thread = await start('Bia', new ApplicationServer(program, gateway.url, { namespace }))
+    const request = async () => {
+      const before = await commands()
+      t.equal(await thread.run('U_TrLockByName', 'order', true, true), true)
+      await thread.run('U_Open')
+      await thread.run('U_Close', true)
+      t.equal(await thread.run('U_TrSettle'), true)
+      t.equal(await thread.run('U_TrUnLockByName', 'order', true, true), true)
+      return (await commands()) - before
+    }
+    // The first request also opens the session.
+    await request()
+    t.equal(await request(), 4)
   })
 
   await tryOldSample(t, 'advpl-readme', exampleOf, (t, example) => tryExample(t, example, /^\d{6}$/))

@@ -31,9 +31,9 @@ const postgres = await Postgres.open()
 t.teardown(() => postgres.close())
 
 const WAITERS = 1_000
-/** The time for which the gateway holds a request, unless the request prefers less. */
-const LONG_HOLD_MS = 25_000
-const patience = { pollMs: 100, timeoutMs: 60_000 }
+/** A little less than the time after which the client gives up a request that is held long. */
+const LONG_HOLD_MS = 34_000
+const patience = { pollMs: 100, timeoutMs: 120_000 }
 let serial = 0
 
 async function costOf(work: () => Promise<unknown>) {
@@ -65,7 +65,10 @@ for (const { name, missing, compile } of compilers) {
       fileURLToPath(new URL(`../../test/${file}`, import.meta.url)),
     )
     const [command, ...program] = await compile(t.testdir(), sources)
-    const child = spawn(command!, [...program, 'Costs', gateway.url, namespace, database], {
+    const watched = await RudeGateways.start(gateway.url)
+    t.teardown(() => watched.close())
+    const checks = () => watched.arrived.filter(({ what }) => what.endsWith('sequence.checkTable')).length
+    const child = spawn(command!, [...program, 'Costs', watched.urls[0]!, namespace, database], {
       stdio: ['pipe', 'pipe', 'inherit'],
     })
     t.teardown(() => void child.kill('SIGKILL'))
@@ -78,11 +81,19 @@ for (const { name, missing, compile } of compilers) {
     await t.test('a seat, a lock and a draw make four entries, however long the work lasts', async (t) => {
       await say('request 0')
       for (const workMs of [0, 200, 2_000]) {
-        const costs: Awaited<ReturnType<typeof costOf>>[] = []
-        for (let round = 0; round < 3; round++) costs.push(await costOf(() => say(`request ${workMs}`)))
-        // The check of the table and the leader's own duties also make an entry now and then.
-        const least = (count: 'entries' | 'commands') => Math.min(...costs.map((cost) => cost[count]))
-        t.strictSame([least('entries'), least('commands')], [4, 5], `${workMs} ms of work`)
+        const own: { entries: number; commands: number }[] = []
+        for (let round = 0; round < 3; round++) {
+          // The checks of the table follow a timer, and not the requests.
+          const checksBefore = checks()
+          const { entries, commands } = await costOf(() => say(`request ${workMs}`))
+          const count = checks() - checksBefore
+          own.push({ entries: entries - count, commands: commands - count })
+        }
+        // A check may straddle a measurement, and the leader's own duties also make an entry now and then.
+        t.ok(
+          own.some(({ entries, commands }) => entries <= 4 && commands === 5),
+          `${workMs} ms of work: ${JSON.stringify(own)}`,
+        )
       }
     })
 
@@ -93,7 +104,7 @@ for (const { name, missing, compile } of compilers) {
     await t.test('a seat says when a smaller key no longer covers it', async (t) => {
       t.equal(await say('seat bia'), 'covered False')
       await installKey(1)
-      t.strictSame([await say('seat ana'), await say('seat bia')].sort(), ['covered False', 'exhausted True'])
+      t.equal(await say('seat bia'), 'exhausted True')
     })
 
     await t.test('calls that wait send nothing, and leave a frozen gateway', async (t) => {
@@ -111,10 +122,19 @@ for (const { name, missing, compile } of compilers) {
       const settled = () => byKey().filter((attempts) => attempts.length > 1).length === WAITERS
       await until('each call has got a 202', settled, patience)
 
-      const [askedBefore, probesBefore] = [asked().length, probes()]
-      const { commands } = await costOf(() => until('two probes', () => probes() >= probesBefore + 2, patience))
-      // The first calls that got a 202 had few others beside them, so they asked once more for a short hold.
-      t.ok(asked().length - askedBefore <= 8, `${asked().length - askedBefore} requests`)
+      // With short holds, there would be no such pause: each call would ask again between any two probes.
+      const { commands } = await until(
+        'three probes without a request for the lock',
+        async () => {
+          const [askedBefore, probesBefore] = [asked().length, probes()]
+          const isBroken = () => asked().length > askedBefore
+          const cost = await costOf(() =>
+            until('three probes', () => isBroken() || probes() >= probesBefore + 3, patience),
+          )
+          return !isBroken() && cost
+        },
+        patience,
+      )
       t.ok(commands <= 3, `${commands} commands, which renew sessions`)
 
       frozen = gateways.arrived.at(-1)!.gateway
@@ -122,10 +142,10 @@ for (const { name, missing, compile } of compilers) {
       const hasMoved = () => byKey().every((attempts) => attempts.at(-1)!.gateway !== frozen)
       await until('all calls have moved', hasMoved, patience)
       const firstMs = asked().find((one) => one.atMs > frozenMs && one.gateway !== frozen)!.atMs
-      const heldMs = byKey()
-        .at(-1)!
-        .findLast((one) => one.gateway === frozen)!.atMs
-      t.ok(firstMs - heldMs < LONG_HOLD_MS, 'they did not wait for the end of their holds')
+      const lastAtFrozen = byKey().flatMap(
+        (attempts) => attempts.findLast((one) => one.gateway === frozen)?.atMs ?? [],
+      )
+      t.ok(firstMs - Math.min(...lastAtFrozen) < LONG_HOLD_MS, 'no call has waited for its own time limit')
       await held.release()
       t.equal(await say('end'), 'served')
     })

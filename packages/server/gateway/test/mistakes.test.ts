@@ -8,6 +8,8 @@ import { runInNewContext } from 'node:vm'
 import { AbortedError, DeadlineError, RefusedError } from '@tranca/client'
 import { Exchange } from '@tranca/http'
 import t, { type Test } from 'tap'
+import { Renewals } from '../src/callers/renewals.ts'
+import { Waits } from '../src/callers/waits.ts'
 import { commandRoutes } from '../src/routes/commands.ts'
 import { sendEvents } from '../src/routes/events.ts'
 import { runCommand } from '../src/routes/run-command.ts'
@@ -172,7 +174,7 @@ await t.test('a session is safe only if the cluster has heard from it', async (t
 await t.test('the lease of a script is the life of its session, and it can renew it', async (t) => {
   const request = new IncomingMessage(new Socket())
   const { 'tranca-session': _, ...headers } = sent()
-  request.headers = headers
+  request.headers = { ...headers, prefer: 'wait=1' }
   request.push('{"names": ["A"], "namespace": "erp", "leaseMs": 60000, "waitMs": 60000}')
   request.push(null)
   request.complete = true
@@ -181,15 +183,14 @@ await t.test('the lease of a script is the life of its session, and it can renew
     request: async () => ({ session: 7, ttlMs: 60_000 }),
     call: async ({ leaseMs = 0 }: { readonly leaseMs?: number }, { op }: { readonly op: string }) => {
       t.equal(leaseMs, 0, 'nothing else ends what it has')
-      if (op === 'lock.acquire') throw new AbortedError(op, undefined)
+      if (op === 'lock.acquire') await new Promise(() => undefined)
     },
   }
   const route = commandRoutes.find(({ op }) => op === 'lock.acquire')!
   t.teardown(() => response.emit('close'))
   const send = (_op: string, _exchange: Exchange, work: (one: typeof admin) => unknown) => work(admin)
-  await runCommand(new Exchange(request, response, String), new Map(), { admin, send, marks } as never, {
-    route,
-  })
+  const caller = { admin, send, marks, waits: new Waits(), renewals: new Renewals(admin as never) }
+  await runCommand(new Exchange(request, response, String), new Map(), caller as never, { route })
   t.equal(response.statusCode, 202)
   t.match(response.getHeader('tranca-session'), /^7-60000-/, 'also if it must ask again')
 })
