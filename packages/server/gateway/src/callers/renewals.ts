@@ -1,6 +1,6 @@
 import type { Admin } from '@tranca/client'
 import { limits } from '../limits.ts'
-import { type SessionRef, writeSession } from '../routes/session.ts'
+import { type SessionRef, writeSession } from './session-ref.ts'
 
 interface Renewal {
   readonly sentMs: number

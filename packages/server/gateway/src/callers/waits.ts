@@ -1,6 +1,6 @@
 import type { Exchange } from '@tranca/http'
 import { limits } from '../limits.ts'
-import { type SessionRef, writeSession } from '../routes/session.ts'
+import { type SessionRef, writeSession } from './session-ref.ts'
 
 type Values = Readonly<Record<string, unknown>>
 

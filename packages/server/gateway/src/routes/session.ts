@@ -3,21 +3,10 @@ import { badField, type Exchange } from '@tranca/http'
 import { expect } from '@tranca/messages'
 import { limits as wireLimits } from '@tranca/protocol'
 import type { Caller } from '../callers/caller.ts'
+import type { SessionRef } from '../callers/session-ref.ts'
 import { limits } from '../limits.ts'
 
-/**
- * The content of the string in the header `Tranca-Session`. Anyone who has this string, and the credentials that opened
- * the session, can use the session.
- */
-export interface SessionRef {
-  readonly session: number
-  readonly ttlMs: number
-  readonly key: Uint8Array
-}
-
-export function writeSession({ session, ttlMs, key }: SessionRef): string {
-  return `${session}-${ttlMs}-${key.toHex()}`
-}
+export { type SessionRef, writeSession } from '../callers/session-ref.ts'
 
 /**
  * Parses the string that identifies an HTTP session.
