@@ -16,11 +16,15 @@ namespace Tranca
 
         private readonly Held[] locks;
         private readonly Draws[] transactions;
-        /// <summary>The id of the ambient transaction that a call with <see cref="LockScope.None"/> has left behind.</summary>
+        /// <summary>
+        /// The id of the ambient transaction that does not count here, because an enclosing call has passed
+        /// <see cref="LockScope.None"/>.
+        /// </summary>
         private readonly string ignoredAmbient;
 
-        private Enclosing(Held[] locks, Draws[] transactions, string ignoredAmbient)
+        private Enclosing(Held[] locks, Draws[] transactions, string ignoredAmbient, LateConfirmations confirmations = null)
         {
+            Confirmations = confirmations;
             this.locks = locks;
             this.transactions = transactions;
             this.ignoredAmbient = ignoredAmbient;
@@ -28,13 +32,19 @@ namespace Tranca
 
         internal static Enclosing Current => Inherited.Value ?? Nothing;
 
+        /// <summary>The confirmations that wait for the release of the innermost lock, or null outside any lock.</summary>
+        internal LateConfirmations Confirmations { get; }
+
         /// <summary>The locks of the blocks that still run, with the innermost last.</summary>
         internal Held[] Locks => locks.Where(held => held.IsOpen).ToArray();
 
         /// <summary>The transactions of <c>Numbers.TransactionAsync</c> whose work still runs.</summary>
         internal Draws[] Transactions => transactions.Where(draws => draws.IsOpen).ToArray();
 
-        /// <summary>Read it before the first <c>await</c>, because an ambient transaction may belong to the calling thread.</summary>
+        /// <summary>
+        /// True inside a transaction. Read it before the first <c>await</c>, because an ambient transaction may belong to the
+        /// calling thread.
+        /// </summary>
         internal bool IsInTransaction => Transactions.Length > 0 || (AmbientId() ?? ignoredAmbient) != ignoredAmbient;
 
         /// <summary>Returns what encloses a lock call with these options.</summary>
@@ -47,18 +57,21 @@ namespace Tranca
         }
 
         /// <summary>Puts the rest of the calling async method inside a lock.</summary>
-        internal void Enter(Held held)
+        internal void Enter(Held held, LateConfirmations confirmations)
         {
-            Inherited.Value = new Enclosing(Locks.Append(held).ToArray(), Transactions, ignoredAmbient);
+            Inherited.Value = new Enclosing(Locks.Append(held).ToArray(), Transactions, ignoredAmbient, confirmations);
         }
 
         /// <summary>Puts the rest of the calling async method inside a transaction.</summary>
         internal void Enter(Draws draws)
         {
-            Inherited.Value = new Enclosing(Locks, Transactions.Append(draws).ToArray(), ignoredAmbient);
+            Inherited.Value = new Enclosing(Locks, Transactions.Append(draws).ToArray(), ignoredAmbient, Confirmations);
         }
 
-        /// <summary>Throws if a block still runs, here or around the caller, although another call may have got its lock.</summary>
+        /// <summary>
+        /// Throws if an enclosing lock is lost while its work still runs. It checks the locks of this object and those of the
+        /// caller.
+        /// </summary>
         internal void ThrowIfLockLost()
         {
             // IsOpen is read last, so that a block that ends at this moment does not count as lost.
