@@ -7,6 +7,8 @@ import { formatError } from '@tranca/tool/internal'
 import { adversityLines } from './adversity/print.ts'
 import { runAdversity } from './adversity/run.ts'
 import { billingLines, runBilling } from './billing/billing.ts'
+import { guideLines } from './guide/print.ts'
+import { runGuide } from './guide/run.ts'
 import { besideRelease } from './headline/beside-release.ts'
 import { prepareHeadline, runHeadline } from './headline/headline.ts'
 import { headlineLines, headlinePage, headlinePlot } from './headline/print.ts'
@@ -59,6 +61,12 @@ async function main(args: readonly string[]): Promise<number> {
       const failed = result.parts.filter(({ failure }) => failure !== undefined)
       if (failed.length === 0) return exitCodes.ok
       return failed.every(({ wasBusy }) => wasBusy) ? exitCodes.busy : exitCodes.rowFailed
+    }
+    if (parsed.guide) {
+      const { from, only, seconds, tls, hardlocks } = parsed
+      const result = await runGuide({ ...surroundings, from, only, seconds, tls, hardlocks })
+      report(result, guideLines(result))
+      return result.failed.length === 0 ? exitCodes.ok : exitCodes.rowFailed
     }
     if (parsed.billing) {
       const { quick, tls, hardlocks } = parsed

@@ -1,6 +1,7 @@
 import { parseAddress } from '@tranca/client/internal'
 import { type PeerName, peerNames } from '@tranca/testbed/peers/peer'
 import { number, readArguments, UsageError, wholeNumber } from '@tranca/tool'
+import { type ClientName, cells, clientNames } from '../guide/cells.ts'
 import { peerRows, rowsFor } from '../peers/rows.ts'
 import { experimentFamilies, experimentIds } from './experiments.ts'
 import { costUnits, quickCostUnits } from './ledger-cost.ts'
@@ -19,6 +20,10 @@ export interface BenchArguments {
   /** Only the figures of the manual's first table. */
   readonly headline: boolean
   readonly failover: boolean
+  /** Only the calls that the guides teach. */
+  readonly guide: boolean
+  /** The clients that make the calls of the guides. */
+  readonly from: readonly ClientName[]
   /** Only many numbers in one transaction. */
   readonly billing: boolean
   /** Only the preview of a change of licenses. */
@@ -52,6 +57,10 @@ Options:
   --headline         the main figures beside etcd and PostgreSQL, and their plot in .tranca/headline.svg; takes ten
                      minutes, and records nothing if the machine is busy; only with --json and --html
   --failover         the same for failovers only, each beside the last release; takes about four minutes
+  --guide            a seat, a lock and the guide's whole request from each client, and on PostgreSQL alone; takes
+                     six minutes; only with --from, --only, --seconds, --quick, --no-tls, --no-hardlocks and --json.
+                     Its rows are seat, lock, request and request-20ms, each with /1 and /64 users
+  --from CLIENTS     with --guide, only these: ${clientNames.join(', ')}
   --billing          10,000 numbers in one transaction on PostgreSQL, and their rollback: one call beside the loop of
                      an earlier release; only with --quick (1,000 numbers), --no-tls, --no-hardlocks and --json
   --preview          the preview of a license rule for 10,000 and 100,000 holders, and the pause of other clients;
@@ -91,6 +100,7 @@ Families: ${[...families, ...experimentFamilies].join(', ')}
 Examples:
   npm run bench -- --headline
   npm run bench -- --quick
+  npm run bench -- --guide --from java,dotnet --only request/64
   npm run bench -- --peer postgres --only document-20ms
   npm run bench -- --stages
   npm run bench -- --adversity --html adversity.html
@@ -116,6 +126,8 @@ export function parseArguments(args: readonly string[]): BenchArguments {
       adversity: { type: 'boolean', default: false },
       headline: { type: 'boolean', default: false },
       failover: { type: 'boolean', default: false },
+      guide: { type: 'boolean', default: false },
+      from: { type: 'string' },
       billing: { type: 'boolean', default: false },
       preview: { type: 'boolean', default: false },
       tenants: { type: 'boolean', default: false },
@@ -131,10 +143,14 @@ export function parseArguments(args: readonly string[]): BenchArguments {
       peer: { type: 'string', multiple: true, default: [] },
     },
   })
-  const { help, quick, stages, http, adversity, headline, failover, billing, preview, json, html } = values
+  const { help, quick, stages, http, adversity, headline, failover, guide, billing, preview, json, html } =
+    values
   // Its figures are comparable only if each run is the same.
   if (headline) refuseOthers(args, 'headline', ['json', 'html'])
   if (failover) refuseOthers(args, 'failover', ['json', 'html'])
+  if (guide)
+    refuseOthers(args, 'guide', ['from', 'only', 'seconds', 'quick', 'no-tls', 'no-hardlocks', 'json'])
+  else if (values.from !== undefined) throw new UsageError('--from: only with --guide')
   if (billing) refuseOthers(args, 'billing', ['quick', 'no-tls', 'no-hardlocks', 'json'])
   if (preview) refuseOthers(args, 'preview', ['quick', 'no-tls', 'no-hardlocks', 'json'])
   if (values.tenants) refuseOthers(args, 'tenants', ['quick', 'no-tls', 'no-hardlocks', 'json'])
@@ -145,7 +161,12 @@ export function parseArguments(args: readonly string[]): BenchArguments {
     number('--seconds', values.seconds, limits.secondsMin, limits.secondsMax) ??
     (adversity ? (quick ? 5 : 75) : quick ? 0.3 : 3)
   const counts = clients ?? defaults
-  const peers = peersOf(values.peer)
+  const peers = namesOf('--peer', values.peer, peerNames)
+  const knownIds = (): string[] => {
+    if (guide) return cells.map(({ id }) => id)
+    if (http) return httpRows(counts, peers.length > 0).map(({ id }) => id)
+    return peers.length > 0 ? rowsFor(peers).map(({ id }) => id) : rowIds(counts, quick)
+  }
   return {
     help,
     quick,
@@ -154,6 +175,8 @@ export function parseArguments(args: readonly string[]): BenchArguments {
     adversity,
     headline,
     failover,
+    guide,
+    from: values.from === undefined ? clientNames : namesOf('--from', [values.from], clientNames),
     billing,
     preview,
     tenants: values.tenants,
@@ -168,14 +191,7 @@ export function parseArguments(args: readonly string[]): BenchArguments {
           : undefined
         : adversity
           ? listOf('--only', values.only)
-          : onlyRows(
-              values.only,
-              http
-                ? httpRows(counts, peers.length > 0).map((row) => row.id)
-                : peers.length > 0
-                  ? rowsFor(peers).map((row) => row.id)
-                  : rowIds(counts, quick),
-            ),
+          : onlyRows(values.only, knownIds()),
     clients: counts,
     seconds,
     warmSeconds: Math.min(1, seconds / 2),
@@ -246,12 +262,15 @@ function clientCounts(text: string): number[] {
   return counts
 }
 
-function peersOf(values: readonly string[]): PeerName[] {
-  const named = values.flatMap((text) => listOf('--peer', text))
-  return [...new Set(named)].map((text) => {
-    const found = peerNames.find((name) => name === text)
+function namesOf<Name extends string>(
+  option: string,
+  texts: readonly string[],
+  known: readonly Name[],
+): Name[] {
+  return [...new Set(texts.flatMap((text) => listOf(option, text)))].map((text) => {
+    const found = known.find((name) => name === text)
     if (found !== undefined) return found
-    throw new UsageError(`--peer: ${JSON.stringify(text)}, expected one of ${peerNames.join(', ')}`)
+    throw new UsageError(`${option}: ${JSON.stringify(text)}, expected one of ${known.join(', ')}`)
   })
 }
 

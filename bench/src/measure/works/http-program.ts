@@ -11,6 +11,8 @@ export type Json = Readonly<Record<string, unknown>>
  */
 export class HttpProgram {
   readonly #socket: Socket
+  readonly #url: string
+  readonly #tls: TlsFiles | undefined
   readonly #host: string
   #session = ''
   #text = ''
@@ -18,6 +20,8 @@ export class HttpProgram {
 
   constructor(url: string, tls: TlsFiles | undefined) {
     const { hostname, port, host, protocol } = new URL(url)
+    this.#url = url
+    this.#tls = tls
     this.#host = host
     const address = { host: hostname, port: Number(port) }
     this.#socket = protocol === 'https:' ? connectTls({ ...address, ...readTls(tls) }) : connect(address)
@@ -35,9 +39,24 @@ export class HttpProgram {
     return program
   }
 
-  post(path: string, fields: Json): Promise<Json> {
+  /** Opens another connection for the same session. */
+  another(): HttpProgram {
+    const program = new HttpProgram(this.#url, this.#tls)
+    program.#session = this.#session
+    return program
+  }
+
+  post<Answer = Json>(path: string, fields: Json): Promise<Answer> {
+    return this.#send('POST', path, fields) as Promise<Answer>
+  }
+
+  put(path: string): Promise<Json> {
+    return this.#send('PUT', path, {})
+  }
+
+  #send(method: string, path: string, fields: Json): Promise<Json> {
     const body = JSON.stringify(fields)
-    const head = `POST ${path} HTTP/1.1\r\nhost: ${this.#host}\r\ncontent-type: application/json\r\n`
+    const head = `${method} ${path} HTTP/1.1\r\nhost: ${this.#host}\r\ncontent-type: application/json\r\n`
     const key = `idempotency-key: ${randomUUID()}\r\n`
     this.#socket.write(
       `${head}content-length: ${Buffer.byteLength(body)}\r\n${key}${this.#session}\r\n${body}`,

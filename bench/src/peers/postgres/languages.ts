@@ -1,3 +1,4 @@
+import { basename } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { javaProgram } from '@tranca/testbed/erp/drivers/programs'
 import { installPackages } from '@tranca/testbed/peers/install'
@@ -7,7 +8,9 @@ export interface Program {
   readonly env?: Readonly<Record<string, string>> | undefined
 }
 
-const inBench = (path: string): string => fileURLToPath(new URL(`../../../../${path}`, import.meta.url))
+export const inBench = (path: string): string =>
+  fileURLToPath(new URL(`../../../../${path}`, import.meta.url))
+export const PYTHON_ENV = { PYTHONPATH: inBench('../packages/client-python'), PYTHONDONTWRITEBYTECODE: '1' }
 // As Debian installs them.
 const JARS = ['postgresql', 'HikariCP', 'slf4j-api', 'slf4j-nop'].map((name) => `/usr/share/java/${name}.jar`)
 
@@ -15,22 +18,18 @@ const JARS = ['postgresql', 'HikariCP', 'slf4j-api', 'slf4j-nop'].map((name) => 
 export const languages = {
   async python(_folder, signal) {
     await installPackages(['python', 'databases'], signal)
-    return {
-      command: ['/usr/bin/python3', '-B', inBench('peers/documents/load.py')],
-      env: { PYTHONPATH: inBench('../packages/client-python') },
-    }
+    return { command: ['/usr/bin/python3', inBench('peers/documents/load.py')], env: PYTHON_ENV }
   },
-  async java(folder, signal) {
-    await installPackages(['java', 'databases'], signal)
-    const source = inBench('peers/documents/DocumentLoad.java')
-    const { command } = await javaProgram(folder, signal, {
-      source,
-      name: 'DocumentLoad',
-      library: JARS.join(':'),
-    })
-    // The drills limit compiler and memory. A server has the defaults.
-    return { command: command.filter((word) => !word.startsWith('-X')) }
-  },
+  java: (folder, signal) => javaLoad('peers/documents/DocumentLoad.java', folder, signal),
 } satisfies Record<string, (folder: string, signal: AbortSignal) => Promise<Program>>
 
 export type Language = keyof typeof languages
+
+/** Compiles the Java client and a load program of this package. */
+export async function javaLoad(source: string, folder: string, signal: AbortSignal): Promise<Program> {
+  await installPackages(['java', 'databases'], signal)
+  const main = { source: inBench(source), name: basename(source, '.java'), library: JARS.join(':') }
+  const { command } = await javaProgram(folder, signal, main)
+  // The drills limit compiler and memory. A server has the defaults.
+  return { command: command.filter((word) => !word.startsWith('-X')) }
+}
