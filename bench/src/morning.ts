@@ -4,11 +4,11 @@ import { outcomeOf } from '@tranca/observe'
 import { Lab } from '@tranca/testbed/address/lab'
 import { checkWritable, UsageError } from '@tranca/tool'
 import { formatError } from '@tranca/tool/internal'
+import { FileError } from '@tranca/tool/saved-file'
 import { helpText, parseArguments } from './demo/arguments.ts'
 import { runDemo } from './demo/demo.ts'
 import { Display } from './demo/display.ts'
-import { WorkloadError } from './workload/fields.ts'
-import { loadWorkload } from './workload/parse.ts'
+import { loadWorkload } from './workload/workload.ts'
 
 const home = fileURLToPath(new URL('../../..', import.meta.url))
 
@@ -45,7 +45,7 @@ async function main(args: readonly string[]): Promise<number> {
       process.stderr.write('\ninterrupted before the summary\n')
       return exitCodes.interrupted
     }
-    const usage = error instanceof UsageError || error instanceof WorkloadError
+    const usage = error instanceof UsageError || error instanceof FileError
     process.stderr.write(`\n${formatError(error, 'npm start')}\n`)
     return usage ? exitCodes.usage : exitCodes.failed
   } finally {

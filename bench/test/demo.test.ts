@@ -14,7 +14,7 @@ import { LeaderKill } from '../src/demo/failover.ts'
 import { fits } from '../src/demo/install-key.ts'
 import { loadState, saveState } from '../src/demo/keepsake.ts'
 import { closingLines, summaryLines } from '../src/demo/summary.ts'
-import { parseWorkload } from '../src/workload/parse.ts'
+import { workloadSchema } from '../src/workload/workload.ts'
 import { smallWorkload } from './small-workload.ts'
 
 await t.test('arguments are taken as help says, and no others', async (t) => {
@@ -99,7 +99,7 @@ await t.test('what the last run left is kept, and a file that is none is refused
 })
 
 await t.test("the vendor's desk", async (t) => {
-  const plan = parseWorkload(JSON.parse(JSON.stringify(smallWorkload)), 'small').licenses!
+  const plan = workloadSchema.parse(smallWorkload).licenses!
   const folder = mkdtempSync(join(tmpdir(), 'tranca-desk-'))
   t.teardown(() => rmSync(folder, { recursive: true, force: true }))
   const vendor = new DemoVendor(folder)

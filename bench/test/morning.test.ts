@@ -7,14 +7,14 @@ import { rules } from '@tranca/observe'
 import t from 'tap'
 import { runDemo } from '../src/demo/demo.ts'
 import { Display } from '../src/demo/display.ts'
-import { parseWorkload } from '../src/workload/parse.ts'
+import { workloadSchema } from '../src/workload/workload.ts'
 import { smallWorkload } from './small-workload.ts'
 
 await t.test('a morning with a crash and a failover loses, doubles and forgets nothing', async (t) => {
   const parent = mkdtempSync(join(tmpdir(), 'tranca-morning-'))
   t.teardown(() => rmSync(parent, { recursive: true, force: true }))
   const directory = join(parent, 'demo')
-  const workload = parseWorkload(JSON.parse(JSON.stringify(smallWorkload)), 'small')
+  const workload = workloadSchema.parse(smallWorkload)
   const { signal } = new AbortController()
   const settings = { workload, directory, exit: true, ports: 'free', signal } as const
   let text = ''

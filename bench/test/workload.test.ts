@@ -1,8 +1,8 @@
+import { writeFileSync } from 'node:fs'
+import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import t from 'tap'
-import { WorkloadError } from '../src/workload/fields.ts'
-import { loadWorkload, parseWorkload } from '../src/workload/parse.ts'
-import { tasksOf } from '../src/workload/workload.ts'
+import { loadWorkload, tasksOf } from '../src/workload/workload.ts'
 import { smallWorkload } from './small-workload.ts'
 
 const morning = fileURLToPath(new URL('../../workloads/erp-morning.json', import.meta.url))
@@ -20,53 +20,83 @@ await t.test(
   },
 )
 
-await t.test('a wrong workload is refused with the field, its value and what was expected', async (t) => {
+await t.test('a wrong workload is refused with the field, what was expected and its value', async (t) => {
+  const file = join(t.testdir({}), 'small.json')
+  const { servers, sequences, licenses, tasks, phases } = smallWorkload
+  const withTask = (task: object) => ({ tasks: { ...tasks, order: task } })
+  const lock = { kind: 'lock', names: ['a', 'b'], count: [1, 2], sharedPercent: 0, waitMs: 0, workMs: [0, 0] }
+  const code = { kind: 'code', prefix: 'c', codes: 5, hotPercent: 0, workMs: [0, 0], freeAllPercent: 0 }
   for (const [change, message] of [
-    [{ seed: 1.5 }, 'small.json: seed: 1.5, expected a whole number from 0 to 9007199254740991'],
-    [{ name: undefined }, 'small.json: name: missing, expected a text'],
-    [{ speed: 9 }, /^small\.json: speed: 9, expected none but name, seed/],
-    [{ session: 7 }, 'small.json: session: 7, expected an object'],
-    [{ session: { ttlMs: 100, lockDelayMs: 0, codesMax: 1 } }, /session\.ttlMs: 100, .*2000 to 600000/],
-    [{ servers: [] }, 'small.json: servers: [], expected a list of 1 to 64 objects'],
+    [{ seed: 1.5 }, 'seed: expected a whole number (value: 1.5)'],
+    [{ name: undefined }, 'name: missing'],
+    [{ speed: 9 }, 'speed: unknown field'],
+    [{ session: 7 }, 'session: expected a group of fields (value: 7)'],
+    [
+      { session: { ttlMs: 100, lockDelayMs: 0, codesMax: 1 } },
+      'session.ttlMs: expected a number >=2000 (value: 100)',
+    ],
+    [{ servers: [] }, 'servers: expected >=1 entries'],
+    [
+      { servers: [servers[0], servers[0]] },
+      'servers.1.name: expected a value that no earlier entry has (value: "app-01")',
+    ],
+    [{ servers: [null] }, 'servers.0: missing'],
     [
       { crashes: [{ server: 'nobody', at: 0.5, restartAfterMs: 1 }] },
-      /crashes\[0\]\.server: "nobody", expected the name/,
-    ],
-    [{ crashes: [{ server: 'app-01', at: 2, restartAfterMs: 1 }] }, /crashes\[0\]\.at: 2, .*between 0 and 1/],
-    [{ login: { spreadMs: 0, lock: 'user', sharedPercent: 0 } }, /login\.lock: "user", .*\{user\}/],
-    [
-      { tasks: { ...smallWorkload.tasks, order: { kind: 'dance' } } },
-      /tasks\.order\.kind: "dance", expected one of code, /,
+      'crashes.0.server: expected the name of a server (value: "nobody")',
     ],
     [
-      { tasks: { ...smallWorkload.tasks, movement: { ...smallWorkload.tasks.movement, sequence: 'SC5' } } },
-      'small.json: tasks.movement.sequence: "SC5", expected the name of a fast sequence',
+      { crashes: [{ server: 'app-01', at: 2, restartAfterMs: 1 }] },
+      'crashes.0.at: expected a number <1 (value: 2)',
     ],
     [
-      { tasks: { ...smallWorkload.tasks, order: { ...smallWorkload.tasks.order, workMs: [9, 1] } } },
-      /tasks\.order\.workMs: \[9,1\], expected \[from, to\]/,
+      { login: { spreadMs: 0, lock: 'user', sharedPercent: 0 } },
+      'login.lock: expected a name with {user} in it (value: "user")',
     ],
     [
-      { sequences: { ...smallWorkload.sequences, SC5: { ...smallWorkload.sequences.SC5, start: '0A1' } } },
-      /sequences\.SC5\.start: "0A1", expected a soma1 value of 6 characters/,
-    ],
-    [{ licenses: undefined }, /tasks\.request\.kind: "request", .*no licenses/],
-    [
-      { licenses: { ...smallWorkload.licenses, products: [{ id: 4107, quantity: 0 }] } },
-      /licenses\.products\[0\]\.quantity: 0, expected a whole number from 1/,
+      withTask({ kind: 'dance' }),
+      'tasks.order.kind: expected one of code, number, void, jump, lock, nested, fast, request (value: "dance")',
     ],
     [
-      { licenses: { ...smallWorkload.licenses, rules: [{ kind: 'forbid' }] } },
-      /licenses\.rules\[0\]\.kind: "forbid", expected one of reserve, /,
+      withTask({ ...tasks.movement, sequence: 'SC5' }),
+      'tasks.order.sequence: expected the name of a fast sequence (value: "SC5")',
     ],
     [
-      { phases: [{ ...smallWorkload.phases[0], mix: { nothing: 1 } }] },
-      /phases\[0\]\.mix\.nothing: 1, expected only names of tasks/,
+      withTask({ ...lock, workMs: [9, 1] }),
+      'tasks.order.workMs.1: expected at least the number before it (value: 1)',
+    ],
+    [withTask({ ...lock, workMs: 9 }), 'tasks.order.workMs: expected [from, to] (value: 9)'],
+    [withTask({ ...lock, count: [1, 3] }), 'tasks.order.count.1: expected at most the 2 names (value: 3)'],
+    [
+      withTask({ ...lock, names: ['a', 'a'] }),
+      'tasks.order.names.1: expected a value that no earlier entry has (value: "a")',
+    ],
+    [withTask({ ...code, hot: 6 }), 'tasks.order.hot: expected at most the 5 codes (value: 6)'],
+    [
+      { sequences: { ...sequences, SC5: { ...sequences.SC5, start: '0A1' } } },
+      'sequences.SC5.start: expected a soma1 value of 6 characters (value: "0A1")',
+    ],
+    [
+      { licenses: undefined },
+      'tasks.request.kind: expected another kind: the workload has no licenses (value: "request")',
+    ],
+    [
+      { licenses: { ...licenses, products: [{ id: 4107, quantity: 0 }] } },
+      'licenses.products.0.quantity: expected a number >=1 (value: 0)',
+    ],
+    [
+      { licenses: { ...licenses, rules: [{ kind: 'forbid' }] } },
+      'licenses.rules.0.kind: expected one of reserve, max, include, exclude (value: "forbid")',
+    ],
+    [{ phases: [{ ...phases[0], mix: {} }] }, 'phases.0.mix: expected at least one name with its weight'],
+    [
+      { phases: [{ ...phases[0], mix: { nothing: 1 } }] },
+      `phases.0.mix.nothing: expected only names of tasks: ${Object.keys(tasks).join(', ')} (value: 1)`,
     ],
   ] as const) {
-    const wrong = JSON.parse(JSON.stringify({ ...smallWorkload, ...change }))
-    t.throws(() => parseWorkload(wrong, 'small.json'), { message }, JSON.stringify(change).slice(0, 60))
+    writeFileSync(file, JSON.stringify({ ...smallWorkload, ...change }))
+    const error = t.throws(() => loadWorkload(file)) as Error
+    t.equal(error.message, `${file}:1: ${message}`)
   }
-  t.throws(() => parseWorkload([], 'small.json'), WorkloadError)
-  t.throws(() => loadWorkload('/nowhere/at-all.json'), { message: /at-all\.json: the file: / })
+  t.throws(() => loadWorkload('/nowhere/at-all.json'), { message: /at-all\.json: no such file/ })
 })

@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import { softHardlockFolder } from '@tranca/dev-cluster'
 import { addMonths, dayOf } from '@tranca/license-key'
 import { fieldCatalog, run } from '@tranca/vendor'
-import type { LicensesPlan } from '../workload/workload.ts'
+import type { LicensesPlan } from '../workload/license-plan.ts'
 
 /** Longer than anybody keeps the data of a demonstration. */
 const HARDLOCK_MONTHS = 60

@@ -1,7 +1,7 @@
 import { connect, openAdmin, RefusedError } from '@tranca/client'
 import { addDays, checkLicense, dayOf, type LicenseKey } from '@tranca/license-key'
 import { limits } from '../limits.ts'
-import type { LicensesPlan } from '../workload/workload.ts'
+import type { LicensesPlan } from '../workload/license-plan.ts'
 import type { DemoVendor } from './demo-vendor.ts'
 
 /** A key that ends sooner is renewed, so that the validity does not change during a run. */

@@ -9,8 +9,9 @@ import {
 } from '@tranca/observe'
 import { Random } from '@tranca/tool'
 import { ApplicationServer, type Life } from './application-server.ts'
+import type { DbAccessPlan, SlavePlan } from './license-plan.ts'
 import type { Surprise } from './task-context.ts'
-import type { DbAccessPlan, SlavePlan, Workload } from './workload.ts'
+import type { Workload } from './workload.ts'
 
 // The master leases data connections at its start and hands them out; for a slave's machine
 // it takes the cores with the slave's first data connection, once per machine.

@@ -1,6 +1,6 @@
 import { Random } from '@tranca/tool'
+import type { LicensesPlan } from './license-plan.ts'
 import type { TaskContext } from './task-context.ts'
-import type { LicensesPlan } from './workload.ts'
 
 /** Expected refusals: the workload has more users than units, and rules that reserve some units. */
 export const expectedRefusals = ['exhausted', 'reservedForOthers', 'overMax'] as const

@@ -3,7 +3,8 @@ import { RefusedError } from '@tranca/client'
 import type { OperationName, Recorder, RequestOf, ResultOf, Scope, SequenceSpec } from '@tranca/observe'
 import type { Random } from '@tranca/tool'
 import type { Life } from './application-server.ts'
-import type { Range, ServerPlan, Workload } from './workload.ts'
+import type { Range } from './values.ts'
+import type { ServerPlan, Workload } from './workload.ts'
 
 export type Reply<N extends OperationName> =
   { readonly ok: true; readonly value: ResultOf<N> } | { readonly ok: false; readonly cause: string }

@@ -1,17 +1,7 @@
 import { type LockMode, rankOf, type Scope, valueAt } from '@tranca/observe'
 import { expectedRefusals } from './licenses.ts'
 import type { TaskContext } from './task-context.ts'
-import type {
-  CodeTask,
-  FastTask,
-  JumpTask,
-  LockTask,
-  NestedTask,
-  NumberTask,
-  RequestTask,
-  TaskPlan,
-  VoidTask,
-} from './workload.ts'
+import type { TaskOf, TaskPlan } from './task-plan.ts'
 
 /** The state of the user after a task. `crashed`: its thread died, and the server has released everything. */
 export type TaskEnd = 'done' | 'crashed'
@@ -60,7 +50,7 @@ export async function leave(context: TaskContext): Promise<void> {
   await context.ask({ op: 'owner.release', owner: context.owner })
 }
 
-async function useCode(context: TaskContext, task: CodeTask): Promise<TaskEnd> {
+async function useCode(context: TaskContext, task: TaskOf<'code'>): Promise<TaskEnd> {
   const { owner, random } = context
   const number = random.chance(task.hotPercent / 100)
     ? random.integer(1, task.hot)
@@ -90,7 +80,7 @@ async function reserve(context: TaskContext, sequence: string): Promise<Taken | 
   return { owner, name, scope: { ...scope, period }, value }
 }
 
-async function takeNumber(context: TaskContext, task: NumberTask): Promise<TaskEnd> {
+async function takeNumber(context: TaskContext, task: TaskOf<'number'>): Promise<TaskEnd> {
   const { random } = context
   const taken = await reserve(context, task.sequence)
   if (taken === undefined) return 'done'
@@ -109,7 +99,7 @@ async function takeNumber(context: TaskContext, task: NumberTask): Promise<TaskE
   return 'done'
 }
 
-async function voidNumber(context: TaskContext, task: VoidTask): Promise<TaskEnd> {
+async function voidNumber(context: TaskContext, task: TaskOf<'void'>): Promise<TaskEnd> {
   const taken = await reserve(context, task.sequence)
   if (taken === undefined) return 'done'
   const { value, ...where } = taken
@@ -121,7 +111,7 @@ async function voidNumber(context: TaskContext, task: VoidTask): Promise<TaskEnd
   return 'done'
 }
 
-async function jump(context: TaskContext, task: JumpTask): Promise<TaskEnd> {
+async function jump(context: TaskContext, task: TaskOf<'jump'>): Promise<TaskEnd> {
   const from = context.lastSeen.get(task.sequence)
   if (from === undefined) return 'done'
   const { owner, name, scope, spec } = context.sequence(task.sequence)
@@ -130,7 +120,7 @@ async function jump(context: TaskContext, task: JumpTask): Promise<TaskEnd> {
   return 'done'
 }
 
-async function useLocks(context: TaskContext, task: LockTask): Promise<TaskEnd> {
+async function useLocks(context: TaskContext, task: TaskOf<'lock'>): Promise<TaskEnd> {
   const { owner, random } = context
   const mode: LockMode = random.chance(task.sharedPercent / 100) ? 'shared' : 'exclusive'
   const count = random.integer(task.count.min, task.count.max)
@@ -147,7 +137,7 @@ async function useLocks(context: TaskContext, task: LockTask): Promise<TaskEnd> 
   return 'done'
 }
 
-async function nestLocks(context: TaskContext, task: NestedTask): Promise<TaskEnd> {
+async function nestLocks(context: TaskContext, task: TaskOf<'nested'>): Promise<TaskEnd> {
   const { owner, random } = context
   const held: { readonly names: readonly string[]; readonly token: number }[] = []
   for (const template of random.sample(task.names, 2)) {
@@ -168,14 +158,14 @@ async function nestLocks(context: TaskContext, task: NestedTask): Promise<TaskEn
   return 'done'
 }
 
-async function takeFast(context: TaskContext, task: FastTask): Promise<TaskEnd> {
+async function takeFast(context: TaskContext, task: TaskOf<'fast'>): Promise<TaskEnd> {
   const count = context.random.chance(task.blockPercent / 100) ? task.block : 1
   await context.ask({ op: 'sequence.next', ...context.sequence(task.sequence), count })
   return 'done'
 }
 
 /** One unit for one request. Without a unit, the request fails with 503 and is not repeated. */
-async function serveRequest(context: TaskContext, task: RequestTask): Promise<TaskEnd> {
+async function serveRequest(context: TaskContext, task: TaskOf<'request'>): Promise<TaskEnd> {
   const { owner } = context
   const { feature, user, group } = task
   const who = { user, group, company: context.server.company, host: context.server.name }

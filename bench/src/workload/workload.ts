@@ -1,211 +1,134 @@
-import type { SequenceSpec } from '@tranca/observe'
-
-/** Milliseconds or counts, both ends included. */
-export interface Range {
-  readonly min: number
-  readonly max: number
-}
+import { rankOf } from '@tranca/observe'
+import { readSettings } from '@tranca/tool/settings'
+import { z } from 'zod'
+import { limits } from '../limits.ts'
+import { licensesPlan } from './license-plan.ts'
+import { taskPlan } from './task-plan.ts'
+import { different, milliseconds, named, percent, range, text, weights, whole } from './values.ts'
 
 /** The content of a workload file. `bench/demonstration.md` explains each field. */
-export interface Workload {
-  readonly name: string
-  readonly seed: number
-  readonly namespace: string
-  readonly session: { readonly ttlMs: number; readonly lockDelayMs: number; readonly codesMax: number }
-  readonly servers: readonly ServerPlan[]
-  readonly sequences: ReadonlyMap<string, SequencePlan>
-  readonly login: LoginPlan
-  /** Absent: the cluster needs no license key. */
-  readonly licenses: LicensesPlan | undefined
-  readonly tasks: ReadonlyMap<string, TaskPlan>
-  readonly phases: readonly PhasePlan[]
-  readonly crashes: readonly CrashPlan[]
-  readonly failover: FailoverPlan | undefined
-}
+export type Workload = z.output<typeof fields>
+export type ServerPlan = z.output<typeof server>
 
 /** One application server: one connection, many users. */
-export interface ServerPlan {
-  readonly name: string
-  readonly company: string
-  readonly branch: string
-  readonly users: number
-}
+const server = z.strictObject({ name: text, company: text, branch: text, users: whole(1, limits.usersMax) })
 
-export interface SequencePlan {
-  readonly spec: SequenceSpec
-  /** Largest value in use when the counter is made. */
-  readonly seed: string | undefined
-  /** The users who share a counter: all of them, those of a company, or those of a branch. */
-  readonly scope: 'all' | 'company' | 'branch'
-}
+const sequence = z
+  .strictObject({
+    kind: z.enum(['gapless', 'fast']),
+    digits: z.enum(['decimal', 'soma1']),
+    width: whole(1, limits.widthMax),
+    prefix: z.string(),
+    start: text,
+    reservationTtlMs: milliseconds,
+    /** The largest value in use when the counter is made. */
+    seed: text.optional(),
+    /** The users who share a counter: all of them, those of a company, or those of a branch. */
+    scope: z.enum(['all', 'company', 'branch']),
+  })
+  .transform(({ seed, scope, ...given }, context) => {
+    const spec = { ...given, reset: 'never', utcOffsetMinutes: -180, warnBelow: 0 } as const
+    for (const [field, value] of Object.entries({ start: spec.start, seed })) {
+      try {
+        if (value !== undefined) rankOf(value, spec)
+      } catch {
+        refuse(context, [field], `a ${spec.digits} value of ${spec.width} characters`)
+      }
+    }
+    return { spec, seed, scope }
+  })
 
-export interface LoginPlan {
-  /** The users log in at different moments within this time. */
-  readonly spreadMs: number
-  /** Name of the lock that each user holds until it leaves. */
-  readonly lock: string
-  /** Percentage of users who share a name. Only one user of a name may be logged in. */
-  readonly sharedPercent: number
-}
+const phase = z.strictObject({
+  name: text,
+  tasksPerUser: whole(1, limits.tasksPerUserMax),
+  thinkMs: range(),
+  mix: weights,
+})
 
-/** The licensed products and their users. */
-export interface LicensesPlan {
-  readonly installationId: string
-  /** The products in the form of an order. The other data are in the sample catalog of the vendor. */
-  readonly products: readonly LicensedProduct[]
-  /** The administrator's rules. */
-  readonly rules: readonly LicenseRulePlan[]
-  readonly logIn: {
-    /** Features with their weights: each user takes one. */
-    readonly features: ReadonlyMap<string, number>
-    /** Percentage of users that open a second function. */
-    readonly secondPercent: number
-    /** Percentage of tasks before which a refused user tries again and waits in the queue. */
-    readonly againPercent: number
-    readonly waitMs: number
-  }
-  readonly dbaccess: DbAccessPlan | undefined
-}
+/** A process is killed when the share `at` of all tasks is done, and starts again later. */
+const kill = z.strictObject({ at: z.number().gt(0).lt(1), restartAfterMs: milliseconds })
 
-export interface LicensedProduct {
-  readonly id: number
-  /** Absent for products that are only enabled. */
-  readonly quantity?: number
-  readonly overdraft?: number
-}
+const fields = z.strictObject({
+  name: text,
+  description: text.optional(),
+  seed: z.int().min(0),
+  namespace: text,
+  session: z.strictObject({
+    ttlMs: whole(2_000, 600_000),
+    lockDelayMs: whole(0, 60_000),
+    codesMax: whole(1, 100_000),
+  }),
+  servers: z.array(server).min(1).max(limits.serversMax).superRefine(different('name')),
+  sequences: named(sequence),
+  login: z.strictObject({
+    /** The users log in at different moments within this time. */
+    spreadMs: milliseconds,
+    /** The name of the lock that each user holds until it leaves. */
+    lock: z.string().includes('{user}', 'expected a name with {user} in it'),
+    /** Percentage of users who share a name. Only one user of a name may be logged in. */
+    sharedPercent: percent,
+  }),
+  /** Without licenses, the cluster needs no license key. */
+  licenses: licensesPlan.optional(),
+  tasks: named(taskPlan),
+  phases: z.array(phase).min(1).max(100),
+  crashes: z.array(kill.extend({ server: text })).max(limits.serversMax),
+  failover: kill.optional(),
+})
 
-export interface LicenseRulePlan {
-  readonly kind: 'reserve' | 'max' | 'include' | 'exclude'
-  /** 0 = each product by itself. */
-  readonly product: number
-  readonly subject: { readonly type: 'user' | 'group' | 'host' | 'company'; readonly value: string }
-  readonly amount?: number
-}
+export const workloadSchema = fields.superRefine(checkReferences, {
+  when: ({ issues }) => issues.length === 0,
+})
 
-/** A DBAccess master, which takes licenses for its slaves and their data connections. */
-export interface DbAccessPlan {
-  /** Name of the master's process. */
-  readonly name: string
-  readonly host: string
-  /** The largest number of data connections; 0 = all that are free at the start. */
-  readonly licenseLimit: number
-  readonly slaves: readonly SlavePlan[]
-}
-
-export interface SlavePlan {
-  readonly name: string
-  /** Machine: slaves on one machine take its cores once. */
-  readonly host: string
-  readonly cores: number
-  /** The number of threads that open and close data connections. */
-  readonly threads: number
-  /** How long a data connection stays open. */
-  readonly workMs: Range
-  /** Pause before each. */
-  readonly thinkMs: Range
-}
-
-export interface PhasePlan {
-  readonly name: string
-  readonly tasksPerUser: number
-  readonly thinkMs: Range
-  /** Names of tasks with their weights. */
-  readonly mix: ReadonlyMap<string, number>
-}
-
-/** The process of an application server is killed and starts again later. */
-export interface CrashPlan {
-  readonly server: string
-  /** Share of all tasks done, 0..1. */
-  readonly at: number
-  readonly restartAfterMs: number
-}
-
-/** The leader's process is killed, and started again later. */
-export interface FailoverPlan {
-  readonly at: number
-  readonly restartAfterMs: number
-}
-
-export type TaskPlan =
-  CodeTask | NumberTask | VoidTask | JumpTask | LockTask | NestedTask | FastTask | RequestTask
-
-/** Reserves a code as `MayIUseCode` does, works with it, and leaves it. */
-export interface CodeTask {
-  readonly kind: 'code'
-  readonly prefix: string
-  readonly codes: number
-  /** The number of popular codes. They are used in `hotPercent` of the cases. */
-  readonly hot: number
-  readonly hotPercent: number
-  readonly workMs: Range
-  /** Leaves all codes at once, as `FreeUsedCode` does. */
-  readonly freeAllPercent: number
-}
-
-/** Takes a gapless number and works. Then it confirms the number, cancels it, forgets it, or crashes. */
-export interface NumberTask {
-  readonly kind: 'number'
-  readonly sequence: string
-  readonly workMs: Range
-  readonly cancelPercent: number
-  readonly abandonPercent: number
-  readonly crashPercent: number
-}
-
-/** Takes a gapless number, cancels it, and declares it as a gap. */
-export interface VoidTask {
-  readonly kind: 'void'
-  readonly sequence: string
-  readonly reason: string
-}
-
-/** Moves the counter on by some numbers beyond the last one seen. */
-export interface JumpTask {
-  readonly kind: 'jump'
-  readonly sequence: string
-  readonly by: number
-  readonly reason: string
-}
-
-/** Locks some of the names in one step, works, and releases them. */
-export interface LockTask {
-  readonly kind: 'lock'
-  readonly names: readonly string[]
-  readonly count: Range
-  readonly sharedPercent: number
-  /** 0 = try only. */
-  readonly waitMs: number
-  readonly workMs: Range
-}
-
-/** Locks two of the names one after the other, in any order: deadlocks are found and broken. */
-export interface NestedTask {
-  readonly kind: 'nested'
-  readonly names: readonly string[]
-  readonly waitMs: number
-  readonly workMs: Range
-}
-
-/** Takes the next fast number, or a block of them. */
-export interface FastTask {
-  readonly kind: 'fast'
-  readonly sequence: string
-  readonly blockPercent: number
-  readonly block: number
-}
-
-/** A web-service request: takes a license while it runs. */
-export interface RequestTask {
-  readonly kind: 'request'
-  readonly feature: string
-  readonly user: string
-  readonly group: string
-  readonly workMs: Range
+/** @throws FileError that names the line, the field, its value and what was expected */
+export function loadWorkload(file: string): Workload {
+  return readSettings(file, workloadSchema)
 }
 
 /** How many tasks a whole run has, log-ins not counted. */
 export function tasksOf(workload: Workload): number {
   const users = workload.servers.reduce((sum, server) => sum + server.users, 0)
   return users * workload.phases.reduce((sum, phase) => sum + phase.tasksPerUser, 0)
+}
+
+/** Checks the values that depend on other fields. Each field must be valid by itself. */
+function checkReferences(workload: Workload, context: z.RefinementCtx): void {
+  const { servers, sequences, licenses, tasks, phases, crashes } = workload
+  const expect = (isMet: boolean, path: PropertyKey[], expected: string): void => {
+    if (!isMet) refuse(context, path, expected)
+  }
+  for (const [at, { name }] of servers.entries())
+    expect(
+      name !== licenses?.dbaccess?.name,
+      ['servers', at, 'name'],
+      "another name than the DBAccess master's",
+    )
+  for (const [at, { server }] of crashes.entries())
+    expect(
+      servers.some(({ name }) => name === server),
+      ['crashes', at, 'server'],
+      'the name of a server',
+    )
+  for (const [at, { mix }] of phases.entries())
+    for (const task of mix.keys())
+      expect(
+        tasks.has(task),
+        ['phases', at, 'mix', task],
+        `only names of tasks: ${[...tasks.keys()].join(', ')}`,
+      )
+  for (const [name, task] of tasks) {
+    const at = (...field: PropertyKey[]) => ['tasks', name, ...field]
+    if (task.kind === 'code') expect(task.hot <= task.codes, at('hot'), `at most the ${task.codes} codes`)
+    if (task.kind === 'lock')
+      expect(task.count.max <= task.names.length, at('count', 1), `at most the ${task.names.length} names`)
+    if (task.kind === 'request')
+      expect(licenses !== undefined, at('kind'), 'another kind: the workload has no licenses')
+    if (!('sequence' in task)) continue
+    const kind = task.kind === 'fast' ? 'fast' : 'gapless'
+    expect(sequences.get(task.sequence)?.spec.kind === kind, at('sequence'), `the name of a ${kind} sequence`)
+  }
+}
+
+function refuse(context: z.RefinementCtx, path: PropertyKey[], expected: string): void {
+  context.addIssue({ code: 'custom', path, message: `expected ${expected}` })
 }
