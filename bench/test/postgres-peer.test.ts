@@ -4,6 +4,8 @@ import type { PeerWork } from '@tranca/testbed/peers/peer'
 import { makePeerTls } from '@tranca/testbed/tls'
 import pg from 'pg'
 import t from 'tap'
+import { checkDocuments } from '../src/guide/run.ts'
+import { CREATE_INVOICES } from '../src/guide/ways/way.ts'
 import { NAMESPACE, startTarget } from '../src/measure/cluster.ts'
 import type { Job } from '../src/measure/job.ts'
 import { Load, LoadPool, type Measured } from '../src/measure/load.ts'
@@ -84,4 +86,24 @@ await t.test("Tranca's documents go into the same table, without a gap", async (
   )
   t.ok(count >= operations && operations > 0)
   t.equal(last, count)
+})
+
+await t.test("the check of the guide's documents finds a gap, a double and a lost document", async (t) => {
+  await database.query('CREATE DATABASE checked')
+  const config = { ...servers.database, database: 'checked' }
+  const checked = new pg.Client(config)
+  await checked.connect()
+  t.teardown(() => checked.end())
+  await checked.query(CREATE_INVOICES)
+  const check = async (numbers: readonly number[]): Promise<void> => {
+    await checked.query('TRUNCATE invoice')
+    const insert =
+      "INSERT INTO invoice SELECT number, at, '01', at FROM unnest($1::text[]) WITH ORDINALITY AS given (number, at)"
+    await checked.query(insert, [numbers])
+    await checkDocuments(config, 3)
+  }
+  await t.resolves(check([2, 1, 3]))
+  await t.rejects(check([1, 2, 4]), { message: '3 documents have 3 numbers from 1 to 4, expected 1 to 3' })
+  await t.rejects(check([1, 3, 3]), { message: '3 documents have 2 numbers from 1 to 3, expected 1 to 3' })
+  await t.rejects(check([1, 2]), { message: '2 documents have 2 numbers from 1 to 2, expected 1 to 3' })
 })

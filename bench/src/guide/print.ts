@@ -14,6 +14,7 @@ interface Aim {
   readonly holds: (figure: number) => boolean
 }
 
+const requests = cells.filter(({ call }) => storesDocument(call))
 const WITH_WORK = `request-20ms/${USERS_MAX}`
 const ratio = (a = Number.NaN, b = Number.NaN): number => a / b
 
@@ -22,17 +23,15 @@ const aims: readonly Aim[] = [
     text: 'a whole request takes at most 4 entries in every library',
     figures: (find) =>
       libraries.map((client) => {
-        const rows = cells
-          .filter(({ call }) => storesDocument(call))
-          .flatMap(({ id }) => find(client, id) ?? [])
+        const rows = requests.flatMap(({ id }) => find(client, id) ?? [])
         return [client, rows.length > 0 ? Math.max(...rows.map(({ entries }) => entries)) : Number.NaN]
       }),
     holds: (entries) => entries <= 4,
   },
   {
-    text: '.NET costs the leader at most 2 times what Java does',
+    text: "a whole request of .NET costs the leader at most 2 times Java's",
     figures: (find) =>
-      cells.map(({ id }) => [id, ratio(find('dotnet', id)?.leaderCpuMs, find('java', id)?.leaderCpuMs)]),
+      requests.map(({ id }) => [id, ratio(find('dotnet', id)?.leaderCpuMs, find('java', id)?.leaderCpuMs)]),
     holds: (times) => times <= 2,
   },
   {

@@ -21,7 +21,7 @@ const SETTLE_POLL_MS = 20
 /** The warm-up of a runtime that compiles while it runs, in lengths of a cell, and its limit. */
 const JIT_CELLS = 5
 const JIT_MS_MAX = 30_000
-const hasJit = (client: ClientName): boolean => client !== 'python' && client !== 'asyncio'
+const needsLongWarmUp = (client: ClientName): boolean => !['python', 'asyncio', 'postgres'].includes(client)
 
 interface Options extends Protection {
   readonly from: readonly ClientName[]
@@ -123,7 +123,7 @@ async function measureClient(client: ClientName, servers: Servers, options: Opti
   const cellMs = 1_000 * seconds
   // The cells with all users come first, while the connections of the warm-up are still open.
   const wanted = cells.filter(({ id }) => isWanted(id, only)).toReversed()
-  const warmMs = hasJit(client) && client !== 'postgres' ? Math.min(JIT_CELLS * cellMs, JIT_MS_MAX) : cellMs
+  const warmMs = needsLongWarmUp(client) ? Math.min(JIT_CELLS * cellMs, JIT_MS_MAX) : cellMs
   await run({ id: 'warm-up', call: 'request', users: USERS_MAX }, warmMs)
   const rows: GuideRow[] = []
   for (const cell of wanted.toSorted((a, b) => b.users - a.users)) {

@@ -58,7 +58,7 @@ Options:
                      minutes, and records nothing if the machine is busy; only with --json and --html
   --failover         the same for failovers only, each beside the last release; takes about four minutes
   --guide            a seat, a lock and the guide's whole request from each client, and on PostgreSQL alone; takes
-                     six minutes; only with --from, --only, --seconds, --quick, --no-tls, --no-hardlocks and --json.
+                     five minutes; only with --from, --only, --seconds, --quick, --no-tls, --no-hardlocks and --json.
                      Its rows are seat, lock, request and request-20ms, each with /1 and /64 users
   --from CLIENTS     with --guide, only these: ${clientNames.join(', ')}
   --billing          10,000 numbers in one transaction on PostgreSQL, and their rollback: one call beside the loop of
