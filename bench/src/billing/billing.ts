@@ -42,40 +42,36 @@ type Side = Awaited<ReturnType<typeof openSide>>
 export async function runBilling(options: Options): Promise<BillingResult> {
   const [count, rounds] = options.quick ? [1_000, 1] : [10_000, 3]
   const release = await buildRelease(BASELINE)
-  const closers: (() => Promise<unknown>)[] = []
-  try {
-    const server = await Postgres.open({ settings: { fsync: 'on' } })
-    closers.push(() => server.close())
-    const client = (await import(pathToFileURL(clientOf(release)).href)) as typeof today
-    const before = await openSide({ name: 'earlier', client, bin: binOf(release) }, server, options, closers)
-    const now = await openSide({ name: 'today', client: today, bin: undefined }, server, options, closers)
-    const ways = [
-      { title: `loop of ${BASELINE}`, side: before, isLoop: true },
-      { title: 'loop', side: now, isLoop: true },
-      { title: 'one call', side: now, isLoop: false },
-    ].map((way) => ({ ...way, commits: [] as number[], rollbacks: [] as number[] }))
-    const term = await now.term()
-    // The first round is shorter and does not count: the compiler works in it.
-    for (let round = 0; round <= rounds; round++) {
-      for (const { title, side, isLoop, commits, rollbacks } of ways) {
-        options.signal.throwIfAborted()
-        const run = { count: round === 0 && isLoop ? count / 10 : count, isLoop }
-        const [commit, rollback] = [await bill(side, run, true), await bill(side, run, false)]
-        if (round === 0) continue
-        options.onEvent(`${title}: ${commit.toFixed(2)} s, rollback ${rollback.toFixed(2)} s`)
-        commits.push(commit)
-        rollbacks.push(rollback)
-      }
+  await using stack = new AsyncDisposableStack()
+  const server = await Postgres.open({ settings: { fsync: 'on' } })
+  stack.defer(() => server.close())
+  const client = (await import(pathToFileURL(clientOf(release)).href)) as typeof today
+  const before = await openSide({ name: 'earlier', client, bin: binOf(release) }, server, options, stack)
+  const now = await openSide({ name: 'today', client: today, bin: undefined }, server, options, stack)
+  const ways = [
+    { title: `loop of ${BASELINE}`, side: before, isLoop: true },
+    { title: 'loop', side: now, isLoop: true },
+    { title: 'one call', side: now, isLoop: false },
+  ].map((way) => ({ ...way, commits: [] as number[], rollbacks: [] as number[] }))
+  const term = await now.term()
+  // The first round is shorter and does not count: the compiler works in it.
+  for (let round = 0; round <= rounds; round++) {
+    for (const { title, side, isLoop, commits, rollbacks } of ways) {
+      options.signal.throwIfAborted()
+      const run = { count: round === 0 && isLoop ? count / 10 : count, isLoop }
+      const [commit, rollback] = [await bill(side, run, true), await bill(side, run, false)]
+      if (round === 0) continue
+      options.onEvent(`${title}: ${commit.toFixed(2)} s, rollback ${rollback.toFixed(2)} s`)
+      commits.push(commit)
+      rollbacks.push(rollback)
     }
-    const rows = ways.map(({ title, commits, rollbacks }) => ({
-      title,
-      commit: median(commits),
-      rollback: median(rollbacks),
-    }))
-    return { count, rows, elections: (await now.term()) - term }
-  } finally {
-    for (const close of closers.reverse()) await close()
   }
+  const rows = ways.map(({ title, commits, rollbacks }) => ({
+    title,
+    commit: median(commits),
+    rollback: median(rollbacks),
+  }))
+  return { count, rows, elections: (await now.term()) - term }
 }
 
 export function billingLines({ count, rows, elections }: BillingResult): string[] {
@@ -97,18 +93,18 @@ async function openSide(
   }: { readonly name: string; readonly client: typeof today; readonly bin: string | undefined },
   server: Postgres,
   { home, signal, tls, hardlocks }: Options,
-  closers: (() => Promise<unknown>)[],
+  stack: AsyncDisposableStack,
 ) {
   const target = await startTarget({ home, signal, tls, hardlocks, bin, isLicensed: false })
-  closers.push(target.close)
+  stack.defer(target.close)
   await server.query(`CREATE DATABASE ${name}`)
   const pool = new pg.Pool({ ...server.address, database: name })
-  closers.push(() => pool.end())
+  stack.defer(() => pool.end())
   const network = target.tls && { tls: readTls(target.tls)! }
   const session = await client.connect({ addresses: target.addresses, namespace: NAMESPACE, ...network })
-  closers.push(() => session.close())
+  stack.defer(() => session.close())
   const admin = client.openAdmin(target.addresses, network)
-  closers.push(() => admin.close())
+  stack.defer(() => admin.close())
   let runs = 0
   return {
     numbers: await session.numbers(pool),

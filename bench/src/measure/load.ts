@@ -145,11 +145,8 @@ export function merged(reports: readonly LoadReport[]): Measured {
     const before = operations.count
     operations.add(report.operations)
     perSecond += (operations.count - before) / (report.elapsedMs / 1_000)
-    for (const { name, times } of report.steps) {
-      const step = steps.get(name) ?? new Histogram()
-      step.add(times)
-      steps.set(name, step)
-    }
+    for (const { name, times } of report.steps)
+      steps.getOrInsertComputed(name, () => new Histogram()).add(times)
   }
   return {
     elapsedSeconds: Math.max(...reports.map((report) => report.elapsedMs)) / 1_000,

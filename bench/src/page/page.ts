@@ -49,9 +49,7 @@ function linesOf(rows: readonly RowResult[], value: (row: RowResult) => number):
   const lines = new Map<string, { x: number; y: number }[]>()
   for (const row of rows) {
     if (row.connections !== row.clients) continue
-    const points = lines.get(row.work) ?? []
-    points.push({ x: row.clients, y: value(row) })
-    lines.set(row.work, points)
+    lines.getOrInsert(row.work, []).push({ x: row.clients, y: value(row) })
   }
   return [...lines]
     .filter(([, points]) => points.length > 1)

@@ -31,29 +31,26 @@ interface PreviewRow {
 export async function runPreview(options: Options): Promise<{ readonly rows: readonly PreviewRow[] }> {
   const { home, signal, tls, hardlocks, quick, onEvent } = options
   const target = await startTarget({ home, signal, tls, hardlocks, bin: undefined, isLicensed: true })
-  const closers: (() => Promise<unknown>)[] = [target.close]
-  try {
-    const network = target.tls && { tls: readTls(target.tls)! }
-    const open = async (): Promise<Session> => {
-      const session = await connect({ addresses: target.addresses, namespace: NAMESPACE, ...network })
-      closers.push(() => session.close())
-      return session
-    }
-    const admin = openAdmin(target.addresses, network)
-    closers.push(() => admin.close())
-    const other = await open()
-    const rows: PreviewRow[] = []
-    let signedIn = 0
-    for (const holders of quick ? [10_000] : [10_000, 100_000]) {
-      onEvent(`signing in ${holders} users`)
-      for (; signedIn < holders; signedIn += 5_000) await signIn(await open(), signedIn, 5_000)
-      await delay(SETTLE_MS, undefined, { signal })
-      rows.push(await measure(admin, other, holders))
-    }
-    return { rows }
-  } finally {
-    for (const close of closers.reverse()) await close()
+  await using stack = new AsyncDisposableStack()
+  stack.defer(target.close)
+  const network = target.tls && { tls: readTls(target.tls)! }
+  const open = async (): Promise<Session> => {
+    const session = await connect({ addresses: target.addresses, namespace: NAMESPACE, ...network })
+    stack.defer(() => session.close())
+    return session
   }
+  const admin = openAdmin(target.addresses, network)
+  stack.defer(() => admin.close())
+  const other = await open()
+  const rows: PreviewRow[] = []
+  let signedIn = 0
+  for (const holders of quick ? [10_000] : [10_000, 100_000]) {
+    onEvent(`signing in ${holders} users`)
+    for (; signedIn < holders; signedIn += 5_000) await signIn(await open(), signedIn, 5_000)
+    await delay(SETTLE_MS, undefined, { signal })
+    rows.push(await measure(admin, other, holders))
+  }
+  return { rows }
 }
 
 async function signIn(session: Session, first: number, count: number): Promise<void> {

@@ -72,41 +72,38 @@ async function measureCluster(
 ): Promise<Pick<TenantsResult, 'empty' | 'sizes'>> {
   const { signal, onEvent, quick } = options
   const target = await startTarget({ ...options, isLicensed: false })
-  const closers: (() => unknown)[] = [target.close]
-  try {
-    const admin = openAdmin(target.addresses, target.cluster.network)
-    closers.push(() => admin.close())
-    const small = await openTenant(target, 'small')
-    closers.push(() => small.close())
-    const tools = await openTools(target, signal)
-    closers.push(tools.close)
-    const watched = (name: string): Promise<Phase> =>
-      measurePhase(name, small, admin, () => tools.watch(quick ? 3_000 : 30_000))
-    // The compiler works in the first one.
-    await measurePhase('', small, admin, () => tools.watch(3_000))
-    const empty = await watched('empty cluster')
-    const sizes: Size[] = []
-    for (const tenants of [100 * scale, 1_000 * scale]) {
-      onEvent(`${tenants} tenants`)
-      await addTenants(target, sizes.at(-1)?.tenants ?? 0, tenants, COUNTERS_EACH)
-      await delay(SETTLE_MS, undefined, { signal })
-      const recovery = await measureRecovery(target, admin, signal)
-      // The follower still compacts what it has received.
-      await untilQuiet(
-        target.local().map(({ pid }) => pid),
-        { settleSecondsMax: SETTLE_SECONDS_MAX, signal },
-      )
-      const phases = [await watched('doctor and monitor')]
-      // The numbers in doubt stay, so only the last size has these neighbors.
-      const works = sizes.length === 0 ? {} : neighborsWork(target, admin, scale)
-      for (const [name, work] of Object.entries(works))
-        phases.push(await measurePhase(name, small, admin, work))
-      sizes.push({ tenants, counters: tenants * COUNTERS_EACH, phases, ...recovery })
-    }
-    return { empty, sizes }
-  } finally {
-    for (const close of closers.reverse()) await close()
+  await using stack = new AsyncDisposableStack()
+  stack.defer(target.close)
+  const admin = openAdmin(target.addresses, target.cluster.network)
+  stack.defer(() => admin.close())
+  const small = await openTenant(target, 'small')
+  stack.defer(() => small.close())
+  const tools = await openTools(target, signal)
+  stack.defer(tools.close)
+  const watched = (name: string): Promise<Phase> =>
+    measurePhase(name, small, admin, () => tools.watch(quick ? 3_000 : 30_000))
+  // The compiler works in the first one.
+  await measurePhase('', small, admin, () => tools.watch(3_000))
+  const empty = await watched('empty cluster')
+  const sizes: Size[] = []
+  for (const tenants of [100 * scale, 1_000 * scale]) {
+    onEvent(`${tenants} tenants`)
+    await addTenants(target, sizes.at(-1)?.tenants ?? 0, tenants, COUNTERS_EACH)
+    await delay(SETTLE_MS, undefined, { signal })
+    const recovery = await measureRecovery(target, admin, signal)
+    // The follower still compacts what it has received.
+    await untilQuiet(
+      target.local().map(({ pid }) => pid),
+      { settleSecondsMax: SETTLE_SECONDS_MAX, signal },
+    )
+    const phases = [await watched('doctor and monitor')]
+    // The numbers in doubt stay, so only the last size has these neighbors.
+    const works = sizes.length === 0 ? {} : neighborsWork(target, admin, scale)
+    for (const [name, work] of Object.entries(works))
+      phases.push(await measurePhase(name, small, admin, work))
+    sizes.push({ tenants, counters: tenants * COUNTERS_EACH, phases, ...recovery })
   }
+  return { empty, sizes }
 }
 
 async function measureRecovery({ cluster }: OwnTarget, admin: Admin, signal: AbortSignal) {

@@ -45,103 +45,96 @@ export async function runVendorDemo({
 }: VendorDemoOptions): Promise<VendorDemo> {
   rmSync(directory, { recursive: true, force: true })
   mkdirSync(directory, { recursive: true })
-  const closing: (() => unknown)[] = []
-  const close = async () => {
-    for (const end of closing.reverse()) await end()
-  }
+  await using stack = new AsyncDisposableStack()
   const steps: ((language: Language) => string)[] = []
   const step = (text: (language: Language) => string) => {
     steps.push(text)
     say(wrapped(`${steps.length}. ${text(language)}`))
   }
-  try {
-    step((one) => texts[one].steps.vendor)
-    const box = new LetterBox()
-    const mailServer = await box.open()
-    closing.push(() => box.close())
-    const vendor = new VendorProcesses(directory)
-    closing.push(() => vendor.stop())
-    const { url, link } = await vendor.start(mailServer)
+  step((one) => texts[one].steps.vendor)
+  const box = new LetterBox()
+  const mailServer = await box.open()
+  stack.defer(() => box.close())
+  const vendor = new VendorProcesses(directory)
+  stack.defer(() => vendor.stop())
+  const { url, link } = await vendor.start(mailServer)
 
-    step((one) => texts[one].steps.contracts)
-    const renata = new Visitor(url, 'renata@vendor.example')
-    await renata.enter(link)
-    const people = [{ name: 'Renata Prado', visitor: renata }]
-    await publishTerms(renata)
-    await renata.do('importContracts', { contracts: customers.map((one) => contractOf(one, one.units)) })
+  step((one) => texts[one].steps.contracts)
+  const renata = new Visitor(url, 'renata@vendor.example')
+  await renata.enter(link)
+  const people = [{ name: 'Renata Prado', visitor: renata }]
+  await publishTerms(renata)
+  await renata.do('importContracts', { contracts: customers.map((one) => contractOf(one, one.units)) })
 
-    const clusters: DevCluster[] = []
-    for (const customer of customers) {
-      const { id, name, administrator, email } = customer
-      step((one) => texts[one].steps.customer(name))
-      const proof = 'called back at the number of the contract'
-      await renata.do('setFirstAdministrator', { customer: id, email, name: administrator, proof })
-      const visitor = new Visitor(url, email)
-      await visitor.enter(await box.linkTo(email, signal))
-      people.push({ name: administrator, visitor })
-      const made = await install(visitor, id, customer.units)
+  const clusters: DevCluster[] = []
+  for (const customer of customers) {
+    const { id, name, administrator, email } = customer
+    step((one) => texts[one].steps.customer(name))
+    const proof = 'called back at the number of the contract'
+    await renata.do('setFirstAdministrator', { customer: id, email, name: administrator, proof })
+    const visitor = new Visitor(url, email)
+    await visitor.enter(await box.linkTo(email, signal))
+    people.push({ name: administrator, visitor })
+    const made = await install(visitor, id, customer.units)
 
-      step((one) => texts[one].steps.cluster(name))
-      const cluster = await startDevCluster({
-        directory: join(directory, id),
-        members: 1,
-        ports: 'free',
-        vendorPublicKey: join(directory, 'keys', 'vendor-public.pem'),
-        vendorService: `${url}/`,
-      })
-      closing.push(() => cluster.close())
-      clusters.push(cluster)
-      await cluster.whenReady({ signal })
-      await vendor.run(programs.tranca, ['activate', made.id, '--code', made.code, ...nodesOf(cluster)])
-    }
-
-    step((one) => texts[one].steps.morning)
-    const [bakery] = clusters as [DevCluster, DevCluster]
-    const session = await connect({
-      addresses: bakery.addresses,
-      namespace: 'production',
-      client: 'appserver-1',
+    step((one) => texts[one].steps.cluster(name))
+    const cluster = await startDevCluster({
+      directory: join(directory, id),
+      members: 1,
+      ports: 'free',
+      vendorPublicKey: join(directory, 'keys', 'vendor-public.pem'),
+      vendorService: `${url}/`,
     })
-    closing.push(() => session.close())
-    const enter = async (user: string): Promise<boolean> => {
-      try {
-        await session.owner(user).license('backoffice', { user, host: `ws-${user}` })
-        say(`   ${texts[language].seat(user)}`)
-        return true
-      } catch (error) {
-        if (!(error instanceof RefusedError)) throw error
-        const { cause } = error.detail
-        if (cause !== 'exhausted') throw error
-        say(`   ${texts[language].refused(user)}`)
-        return false
-      }
-    }
-    const waiting: string[] = []
-    for (const user of users) if (!(await enter(user))) waiting.push(user)
-
-    step((one) => texts[one].steps.more)
-    const [first] = customers
-    const more = first.units + 2
-    await renata.do('importContracts', { contracts: [contractOf(first, more)] })
-    await distribute(people[1]!.visitor, more)
-    await vendor.run(programs.tranca, ['key', 'refresh', ...nodesOf(bakery)])
-    for (const user of waiting) if (!(await enter(user))) throw new Error(`${user} still has no license`)
-
-    const nodes = clusters.map((cluster) => nodesOf(cluster).join(' ')) as [string, string]
-    const guide = new Guide(() => ({
-      portal: url,
-      done: (one) => steps.map((text) => text(one)),
-      people: people.map(({ name, visitor }) => ({ name, email: visitor.email, code: visitor.code })),
-      nodes,
-      letters: box.letters,
-    }))
-    const page = await guide.open()
-    closing.push(() => guide.close())
-    return { guide: page, portal: url, close }
-  } catch (error) {
-    await close()
-    throw error
+    stack.defer(() => cluster.close())
+    clusters.push(cluster)
+    await cluster.whenReady({ signal })
+    await vendor.run(programs.tranca, ['activate', made.id, '--code', made.code, ...nodesOf(cluster)])
   }
+
+  step((one) => texts[one].steps.morning)
+  const [bakery] = clusters as [DevCluster, DevCluster]
+  const session = await connect({
+    addresses: bakery.addresses,
+    namespace: 'production',
+    client: 'appserver-1',
+  })
+  stack.defer(() => session.close())
+  const enter = async (user: string): Promise<boolean> => {
+    try {
+      await session.owner(user).license('backoffice', { user, host: `ws-${user}` })
+      say(`   ${texts[language].seat(user)}`)
+      return true
+    } catch (error) {
+      if (!(error instanceof RefusedError)) throw error
+      const { cause } = error.detail
+      if (cause !== 'exhausted') throw error
+      say(`   ${texts[language].refused(user)}`)
+      return false
+    }
+  }
+  const waiting: string[] = []
+  for (const user of users) if (!(await enter(user))) waiting.push(user)
+
+  step((one) => texts[one].steps.more)
+  const [first] = customers
+  const more = first.units + 2
+  await renata.do('importContracts', { contracts: [contractOf(first, more)] })
+  await distribute(people[1]!.visitor, more)
+  await vendor.run(programs.tranca, ['key', 'refresh', ...nodesOf(bakery)])
+  for (const user of waiting) if (!(await enter(user))) throw new Error(`${user} still has no license`)
+
+  const nodes = clusters.map((cluster) => nodesOf(cluster).join(' ')) as [string, string]
+  const guide = new Guide(() => ({
+    portal: url,
+    done: (one) => steps.map((text) => text(one)),
+    people: people.map(({ name, visitor }) => ({ name, email: visitor.email, code: visitor.code })),
+    nodes,
+    letters: box.letters,
+  }))
+  const page = await guide.open()
+  stack.defer(() => guide.close())
+  const running = stack.move()
+  return { guide: page, portal: url, close: () => running.disposeAsync() }
 }
 
 /** At most 80 columns, as a terminal has them. */

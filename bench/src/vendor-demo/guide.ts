@@ -59,7 +59,7 @@ function pageOf({ portal, done, people, nodes, letters }: Scene, language: Langu
     return `<tr>${cells.join('')}</tr>`
   })
   const head = words.peopleHead.map((title) => `<th>${title}</th>`).join('')
-  const posts = [...letters].reverse().map(({ to, subject, text }) => {
+  const posts = letters.toReversed().map(({ to, subject, text }) => {
     return `<details><summary>${escaped(to)}: ${escaped(subject)}</summary><pre>${escaped(text)}</pre></details>`
   })
   return `<!doctype html><html lang="${language}"><meta charset="utf-8"><meta http-equiv="refresh" content="20">

@@ -31,8 +31,7 @@ export function documents(work: DocumentWork): Work {
       return define(clients, 'document', 'gapless')
     },
     client: async ({ session, owner }, context) => {
-      const server = servers.get(session) ?? open(session, context)
-      servers.set(session, server)
+      const server = servers.getOrInsertComputed(session, () => open(session, context))
       const post = (await server)(owner)
       return async () => {
         const sinceMs = context.meter.now()
