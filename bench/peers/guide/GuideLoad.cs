@@ -16,12 +16,21 @@ var login = HttpUtility.ParseQueryString(url.Query);
 var erp = $"Driver=PostgreSQL Unicode;Protocol=7.4-1;Server={url.Host};Port={url.Port};Database={url.AbsolutePath[1..]};"
     + $"Uid={login["user"]};Pwd={login["password"]};SSLmode={login["sslmode"]};pqopt={{sslrootcert='{login["sslrootcert"]}'}}";
 var options = new ClientOptions { CaFile = Env("CA"), CertFile = Env("CERT"), KeyFile = Env("KEY") };
-using var tranca = new Connector(Env("GATEWAY"), Env("NAMESPACE"), options);
-using var numbers = await tranca.NumbersAsync(OdbcFactory.Instance, erp);
+Connector tranca = null;
+Numbers numbers = null;
 var orders = 0;
 
-while (Console.ReadLine()?.Split(' ') is [var call, var users, var ms])
+while (Console.ReadLine() is { } line)
 {
+    // The only other line is `session`, which also comes first.
+    if (line.Split(' ') is not [var call, var users, var ms])
+    {
+        numbers?.Dispose();
+        tranca?.Dispose();
+        tranca = new Connector(Env("GATEWAY"), Env("NAMESPACE"), options);
+        numbers = await tranca.NumbersAsync(OdbcFactory.Instance, erp);
+        continue;
+    }
     var clock = Stopwatch.StartNew();
     var running = Enumerable.Range(0, int.Parse(users)).Select(index => Task.Run(async () =>
     {

@@ -22,6 +22,10 @@ const calls: Record<Call, (user: string, order: number) => Promise<unknown>> = {
 
 let orders = 0
 for await (const line of createInterface({ input: process.stdin })) {
+  if (line === 'session') {
+    await way.newSession!()
+    continue
+  }
   const [call, users, ms] = line.split(' ')
   const tookMs: number[] = []
   const beginMs = performance.now()

@@ -47,6 +47,8 @@ export function startProgram({ command: [program, ...args], env }: Program, sign
   const kill = (): boolean => child.kill('SIGKILL')
   return {
     pid: child.pid,
+    /** Makes a client that speaks HTTP take a new session. The line `session` has no answer. */
+    newSession: () => void child.stdin.write('session\n'),
     async run({ call, users }: Cell, ms: number): Promise<Run> {
       child.stdin.write(`${call} ${users} ${Math.round(ms)}\n`)
       const timer = setTimeout(() => {

@@ -18,9 +18,9 @@ import { CREATE_INVOICES, scope } from './ways/way.ts'
 
 const SETTLE_MS = 30_000
 const SETTLE_POLL_MS = 20
-/** The warm-up of a runtime that compiles while it runs, in lengths of a cell, and its limit. */
-const JIT_CELLS = 5
-const JIT_MS_MAX = 30_000
+/** The rounds of the warm-up of a runtime that compiles while it runs. Each is as long as a cell, up to a limit. */
+const JIT_ROUNDS = 5
+const ROUND_MS_MAX = 6_000
 const needsLongWarmUp = (client: ClientName): boolean => !['python', 'asyncio', 'postgres'].includes(client)
 
 interface Options extends Protection {
@@ -123,11 +123,16 @@ async function measureClient(client: ClientName, servers: Servers, options: Opti
   const cellMs = 1_000 * seconds
   // The cells with all users come first, while the connections of the warm-up are still open.
   const wanted = cells.filter(({ id }) => isWanted(id, only)).toReversed()
-  const warmMs = needsLongWarmUp(client) ? Math.min(JIT_CELLS * cellMs, JIT_MS_MAX) : cellMs
-  await run({ id: 'warm-up', call: 'request', users: USERS_MAX }, warmMs)
+  const warmUp = (cell: Cell, ms: number) => {
+    // A session over HTTP may send only 65,536 commands in a minute, and all cells together send more.
+    if (client === 'dotnet' || client === 'http') program.newSession()
+    return run(cell, ms)
+  }
+  for (let round = 0; round < (needsLongWarmUp(client) ? JIT_ROUNDS : 1); round++)
+    await warmUp({ id: 'warm-up', call: 'request', users: USERS_MAX }, Math.min(cellMs, ROUND_MS_MAX))
   const rows: GuideRow[] = []
   for (const cell of wanted.toSorted((a, b) => b.users - a.users)) {
-    await run(cell, cellMs / 6)
+    await warmUp(cell, cellMs / 6)
     const before = await usageOf(program, servers)
     const { calls, elapsedMs, medianMs } = await run(cell, cellMs)
     const after = await usageOf(program, servers)

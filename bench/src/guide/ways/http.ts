@@ -25,8 +25,8 @@ interface Reserved {
 export async function overHttp(pool: pg.Pool): Promise<Way> {
   await pool.query(CREATE_NUMBERS)
   const { LOAD_GATEWAY: url, LOAD_NAMESPACE: namespace } = process.env
-  const first = await HttpProgram.open(url!, tlsFromEnv('LOAD'), { namespace, client: 'appserver-1' })
-  const connections = new Map<string, HttpProgram>()
+  const first = new HttpProgram(url!, tlsFromEnv('LOAD'))
+  const connections = new Map([['user-0', first]])
   const connectionOf = (user: string) => connections.getOrInsertComputed(user, () => first.another())
 
   const seat = (user: string) =>
@@ -63,6 +63,7 @@ export async function overHttp(pool: pg.Pool): Promise<Way> {
   }
 
   return {
+    newSession: () => first.openSession({ namespace, client: 'appserver-1' }),
     seat,
     lock: (user, order) => withOrder(user, order, async () => undefined),
     async request(user, order, workMs) {

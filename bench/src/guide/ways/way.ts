@@ -3,6 +3,7 @@ export interface Way {
   readonly seat: (user: string) => Promise<unknown>
   readonly lock: (user: string, order: number) => Promise<unknown>
   readonly request: (user: string, order: number, workMs: number) => Promise<unknown>
+  readonly newSession?: () => Promise<void>
 }
 
 export const SEAT_MS = 30 * 60_000

@@ -14,7 +14,8 @@ export class HttpProgram {
   readonly #url: string
   readonly #tls: TlsFiles | undefined
   readonly #host: string
-  #session = ''
+  /** The session, which this program shares with those that `another` has made. */
+  #session: { id?: string } = {}
   #text = ''
   #settle: { readonly resolve: (answer: Json) => void; readonly reject: (error: Error) => void } | undefined
 
@@ -34,9 +35,15 @@ export class HttpProgram {
   /** With a session of its own. */
   static async open(url: string, tls: TlsFiles | undefined, fields: Json): Promise<HttpProgram> {
     const program = new HttpProgram(url, tls)
-    const { session } = await program.post('/v1/sessions', fields)
-    program.#session = `tranca-session: ${session}\r\n`
+    await program.openSession(fields)
     return program
+  }
+
+  /** Opens a session. It ends the earlier one, if there is any. */
+  async openSession(fields: Json): Promise<void> {
+    if (this.#session.id !== undefined) await this.#send('DELETE', `/v1/sessions/${this.#session.id}`, {})
+    delete this.#session.id
+    this.#session.id = (await this.post<{ session: string }>('/v1/sessions', fields)).session
   }
 
   /** Opens another connection for the same session. */
@@ -58,9 +65,8 @@ export class HttpProgram {
     const body = JSON.stringify(fields)
     const head = `${method} ${path} HTTP/1.1\r\nhost: ${this.#host}\r\ncontent-type: application/json\r\n`
     const key = `idempotency-key: ${randomUUID()}\r\n`
-    this.#socket.write(
-      `${head}content-length: ${Buffer.byteLength(body)}\r\n${key}${this.#session}\r\n${body}`,
-    )
+    const session = this.#session.id === undefined ? '' : `tranca-session: ${this.#session.id}\r\n`
+    this.#socket.write(`${head}content-length: ${Buffer.byteLength(body)}\r\n${key}${session}\r\n${body}`)
     return new Promise((resolve, reject) => {
       this.#settle = { resolve, reject }
     })
@@ -71,6 +77,11 @@ export class HttpProgram {
     const end = this.#text.indexOf('\r\n\r\n')
     if (end < 0) return
     const head = this.#text.slice(0, end)
+    if (head.startsWith('HTTP/1.1 204')) {
+      this.#text = ''
+      this.#settle?.resolve({})
+      return
+    }
     const size = /\r\ncontent-length: (\d+)/i.exec(head)?.[1]
     if (size === undefined) return this.#fail(new Error(`an answer without Content-Length: ${head}`))
     const body = this.#text.slice(end + 4)
