@@ -76,7 +76,11 @@ function inNode(way: string): Build {
 /** Debian's SQLAlchemy is too old for psycopg, so both ways use the Python of conda-forge. */
 function inPython(way: string): Build {
   return async (_folder, signal) => ({
-    command: [join(await condaFolder('frameworks', signal), 'python'), inBench('peers/guide/load.py'), way],
+    command: [
+      join(await condaFolder('frameworks', signal), 'python'),
+      inBench('peers/guide/guide_load.py'),
+      way,
+    ],
     env: PYTHON_ENV,
   })
 }

@@ -1,4 +1,4 @@
-"""The guide's calls from Python: `load.py threads|asyncio`. `startProgram` in src/guide/programs.ts describes its input and output."""
+"""The guide's calls from Python: `guide_load.py threads|asyncio`. `startProgram` in src/guide/programs.ts describes its input and output."""
 
 from __future__ import annotations
 
