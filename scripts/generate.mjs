@@ -10,7 +10,8 @@ const generators = [
   ['packages/cli/dist/test/commands-page.js'],
   ['packages/server/health/dist/test/findings-page/pages.js'],
   ['packages/testing/testbed/dist/src/erp/careless/differences-main.js'],
-  // With TRANCA_UPDATE, these tests write the tables of checks, limits and packages.
+  // With TRANCA_UPDATE, these tests write the tables of checks, limits and packages, and the libraries' constants.
+  ['packages/client/dist/test/tuning.test.js'],
   ['packages/tools/distribution/dist/test/table-of-checks.test.js'],
   ['packages/server/node/dist/test/limits-page.test.js'],
   ['packages/shared/tool/dist/test/structure.test.js'],

@@ -12,9 +12,6 @@ namespace Tranca
     /// </summary>
     internal sealed class BoundReservation
     {
-        /// <summary>The limit on numbers that one request reserves or settles.</summary>
-        internal const int BlockMax = 500;
-
         private readonly ICaller caller;
         private readonly string owner;
         private readonly string reservation;

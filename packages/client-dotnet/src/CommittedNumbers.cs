@@ -13,8 +13,6 @@ namespace Tranca
         /// <summary>The one instance, which outlives every session of the process.</summary>
         internal static readonly CommittedNumbers OfProcess = new CommittedNumbers();
 
-        private const int CountersMax = 10000;
-
         /// <summary>
         /// The largest numbers, by database and counter. At the limit, the least recently used counter is dropped.
         /// </summary>
@@ -29,7 +27,7 @@ namespace Tranca
                 if (!largest.TryGetValue(key, out var entry)) largest[key] = entry = new Entry();
                 if (string.CompareOrdinal(row.Value, entry.Value) > 0) entry.Value = row.Value;
                 entry.Use = ++uses;
-                if (largest.Count <= CountersMax) return;
+                if (largest.Count <= Tuning.CommittedCountersMax) return;
                 largest.Remove(largest.Aggregate((one, other) => one.Value.Use < other.Value.Use ? one : other).Key);
             }
         }

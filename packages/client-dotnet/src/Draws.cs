@@ -10,10 +10,6 @@ namespace Tranca
     /// <summary>The draws of one transaction. They take turns, because a connection runs one command at a time.</summary>
     internal sealed class Draws
     {
-        /// <summary>The limit on numbers that one draw skips because documents already have them.</summary>
-        private const int SkipsMax = 10000;
-        private const int CountMax = 10000;
-
         private readonly NumberTable table;
         private readonly Settler settler;
         private readonly DbTransaction transaction;
@@ -55,7 +51,7 @@ namespace Tranca
 
         internal async Task<DrawnNumbers> ManyAsync(Owner owner, Sequence sequence, int count, CancellationToken cancellation)
         {
-            if (count < 0 || count > CountMax) throw Mistake.BadCount(Sql.Text(count));
+            if (count < 0 || count > Tuning.SequenceCountMax) throw Mistake.BadCount(Sql.Text(count));
             var blocks = new List<DrawnNumber>();
             return new DrawnNumbers(await DrawAsync(owner, sequence, count, blocks, cancellation).ConfigureAwait(false), blocks);
         }
@@ -97,8 +93,8 @@ namespace Tranca
                 var transactionId = Drawn.FirstOrDefault()?.TransactionId;
                 for (var skips = 0; numbers.Count < count;)
                 {
-                    if (skips >= SkipsMax) throw Mistake.CounterBehind(sequence.Name);
-                    var size = Math.Min(count - numbers.Count, table.Dialect.UseMany == "" ? 1 : BoundReservation.BlockMax);
+                    if (skips >= Tuning.SkipsMax) throw Mistake.CounterBehind(sequence.Name);
+                    var size = Math.Min(count - numbers.Count, table.Dialect.UseMany == "" ? 1 : Tuning.NumbersPerRequestMax);
                     var reserved = await owner.ReserveForAsync(settler, table, sequence, size, count, cancellation).ConfigureAwait(false);
                     Reserved.AddRange(reserved);
                     var rows = reserved.Select(number => number.Reservation.Row).ToList();

@@ -9,9 +9,6 @@ namespace Tranca
     /// </summary>
     internal sealed class GatheredCommits
     {
-        /// <summary>The time for which a reported commit waits for others.</summary>
-        private const int GatherMs = 100;
-
         private readonly ICaller caller;
         private readonly NumberTable table;
         private readonly SettlerConnection connection;
@@ -65,12 +62,12 @@ namespace Tranca
             lock (gathered)
             {
                 count = gathered.Count;
-                if (count < Settler.QueueMax) gathered.Add(job);
+                if (count < Tuning.QueueMax) gathered.Add(job);
             }
-            if (count == Settler.QueueMax) _ = job.Commit.AbandonAsync();
+            if (count == Tuning.QueueMax) _ = job.Commit.AbandonAsync();
             // The program may soon close its pool. A number that is not credible would then stay in doubt, so it must not wait.
             else if (!job.Drawn.IsCredible) LookNow();
-            else if (count == 0) Task.Delay(GatherMs).ContinueWith(due => LookNow(), TaskScheduler.Default);
+            else if (count == 0) Task.Delay(Tuning.GatherMs).ContinueWith(due => LookNow(), TaskScheduler.Default);
         }
 
         /// <summary>Confirms the gathered numbers whose rows are in the table, and queues the others.</summary>
@@ -98,9 +95,9 @@ namespace Tranca
         /// </summary>
         private async Task WatchAsync(ReportedCommit commit)
         {
-            while (await Task.WhenAny(commit.Done, Task.Delay(Settler.StepMs)).ConfigureAwait(false) != commit.Done)
+            while (await Task.WhenAny(commit.Done, Task.Delay(Tuning.StallMs)).ConfigureAwait(false) != commit.Done)
             {
-                if (connection.IsStalled(Settler.WaitMs)) await commit.AbandonAsync().ConfigureAwait(false);
+                if (connection.IsStalled(Tuning.SettleWaitMs)) await commit.AbandonAsync().ConfigureAwait(false);
             }
         }
     }

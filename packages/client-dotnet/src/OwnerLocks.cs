@@ -11,7 +11,6 @@ namespace Tranca
 
     public sealed partial class Owner
     {
-        private const int TokensMax = 64;
         private const string Cures =
             "SELECT ... FOR UPDATE, or pass guardsRows: false (in LockOptions, GuardsRows = false) if the lock guards no rows of this transaction";
 
@@ -97,7 +96,7 @@ namespace Tranca
         private long[] TokensOf(IEnumerable<Held> locks)
         {
             var tokens = locks.Where(held => held.IsOf(grants) && held.OwnToken > 0).Select(held => held.OwnToken).Distinct().ToArray();
-            return tokens.Skip(tokens.Length - TokensMax).ToArray();
+            return tokens.Skip(tokens.Length - Tuning.WithinMax).ToArray();
         }
     }
 }

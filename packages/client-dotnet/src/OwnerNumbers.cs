@@ -13,16 +13,6 @@ namespace Tranca
 
     public sealed partial class Owner
     {
-        /// <summary>
-        /// The time after which any client may settle a drawn number. A longer transaction is safe, because its row blocks the
-        /// other clients.
-        /// </summary>
-        private const int DrawTtlMs = 10000;
-        /// <summary>
-        /// The time that each further number of one call adds to <see cref="DrawTtlMs"/>, for storing its document.
-        /// </summary>
-        private const int DrawTtlEachMs = 10;
-        private const int Page = 1000;
         /// <summary>The document of a number in doubt whose program has ended before it confirmed the number or rolled it back.</summary>
         private const string HolderLost = "holderLost";
 
@@ -166,7 +156,7 @@ namespace Tranca
         public async Task<IReadOnlyList<ReservedNumber>> InDoubtAsync(
             Sequence sequence, CancellationToken cancellationToken = default(CancellationToken))
         {
-            var path = Invariant($"/v1/ops/sequence.inDoubt?prefix={Uri.EscapeDataString(sequence.Name)}&limit={Page}");
+            var path = Invariant($"/v1/ops/sequence.inDoubt?prefix={Uri.EscapeDataString(sequence.Name)}&limit={Tuning.PageMax}");
             var found = new List<ReservedNumber>();
             long? next = null;
             do
@@ -189,7 +179,7 @@ namespace Tranca
         internal async Task<List<DrawnNumber>> ReserveForAsync(
             Settler settler, NumberTable table, Sequence sequence, int count, int total, CancellationToken cancellation)
         {
-            var terms = new JObject { ["ttlMs"] = DrawTtlMs + DrawTtlEachMs * (total - 1), ["database"] = table.Id };
+            var terms = new JObject { ["ttlMs"] = Tuning.DrawTtlMs + Tuning.DrawTtlEachMs * (total - 1), ["database"] = table.Id };
             if (count > 1) terms["count"] = count;
             var result = await NumberAsync("reserve", "gapless", sequence, terms, cancellation).ConfigureAwait(false);
             var scope = new { company = sequence.Company ?? "", branch = sequence.Branch ?? "", period = (string)result["period"] };

@@ -13,11 +13,6 @@ namespace Tranca
     /// </summary>
     internal sealed class ReturningNumbers
     {
-        /// <summary>The longest time for which a draw waits for a returning number.</summary>
-        private const int ReturnMs = 500;
-        /// <summary>After this many rollbacks of one number, draws no longer wait for it, because a stored document may have it.</summary>
-        private const int RollbacksMax = 3;
-
         private readonly SettlerConnection connection;
         private readonly Stopwatch clock = Stopwatch.StartNew();
         /// <summary>For each number, the task that returns it, and the time until which draws wait for that task.</summary>
@@ -33,7 +28,7 @@ namespace Tranca
         /// <summary>Records a number until the task <paramref name="done"/> has returned it.</summary>
         internal void Add(DrawnNumber number, Task done, bool isAwaited)
         {
-            returning[number] = Tuple.Create(done, isAwaited ? clock.ElapsedMilliseconds + ReturnMs : 0);
+            returning[number] = Tuple.Create(done, isAwaited ? clock.ElapsedMilliseconds + Tuning.DrawWaitMs : 0);
             done.ContinueWith(ended => returning.Remove(number), TaskScheduler.Default);
         }
 
@@ -46,8 +41,8 @@ namespace Tranca
         /// </summary>
         internal bool KeepsFailing(Row row)
         {
-            if (rollbacks.Count >= Settler.QueueMax) rollbacks.Clear();
-            return rollbacks.AddOrUpdate(row.Counter + " " + row.Value, 1, (key, count) => count + 1) >= RollbacksMax;
+            if (rollbacks.Count >= Tuning.QueueMax) rollbacks.Clear();
+            return rollbacks.AddOrUpdate(row.Counter + " " + row.Value, 1, (key, count) => count + 1) >= Tuning.SuspiciousMax;
         }
 
         /// <summary>Waits briefly until the returning numbers of this sequence's counter are free.</summary>

@@ -24,17 +24,6 @@ namespace Tranca
         private const string NumberKey = "numberKey";
         private const string Violated = "keyViolated";
         private const string Other = "other";
-        /// <summary>
-        /// The limit on unique keys to search. MariaDB's error names no table, so the keys of many tables may match.
-        /// </summary>
-        private const int KeysMax = 200;
-        /// <summary>
-        /// The limit on values in a violated key. With more, there are too many ways to assign them to the key's columns.
-        /// </summary>
-        private const int ValuesMax = 10;
-        /// <summary>The greatest distance below the failing number at which another number counts as recently issued.</summary>
-        private const int RecentMax = 100;
-        private const int MessageMax = 2000;
         private const int LookS = 2;
         /// <summary>
         /// Matches a value that is safe to search for. Other characters would need the escapes of each engine and provider. It
@@ -67,7 +56,7 @@ namespace Tranca
         internal void Note(Exception error)
         {
             var message = DriverErrors.ViolationOf(error, dialect);
-            violation = message.Substring(0, Math.Min(message.Length, MessageMax));
+            violation = message.Substring(0, Math.Min(message.Length, Tuning.MessageMax));
             key = Regex.Match(violation, dialect.KeyValues).Groups[1].Value;
         }
 
@@ -157,7 +146,7 @@ namespace Tranca
             var isPrefix = start + value == number.Text || !Regex.IsMatch(start, @"[0-9.]\z");
             var isEarlier = Regex.IsMatch(ending, @"\A[0-9][0-9A-Z]*\z") && string.CompareOrdinal(ending, value) < 0;
             // Numbers with letters have no such distance, so all earlier ones count.
-            return isPrefix && isEarlier && !(DecimalOf(value) - DecimalOf(ending) > RecentMax);
+            return isPrefix && isEarlier && !(DecimalOf(value) - DecimalOf(ending) > Tuning.RecentMax);
         }
 
         private static decimal? DecimalOf(string text)
@@ -172,13 +161,13 @@ namespace Tranca
         private async Task<List<KeyLook>> LookUpAsync(Sql sql, List<string> values)
         {
             var looks = new List<KeyLook>();
-            if (dialect.UniqueKeys == "" || values.Count > ValuesMax || !values.All(one => Regex.IsMatch(one, PlainValue))) return looks;
+            if (dialect.UniqueKeys == "" || values.Count > Tuning.KeyValuesMax || !values.All(one => Regex.IsMatch(one, PlainValue))) return looks;
             var names = ListOf(Regex.Matches(violation, "[A-Za-z0-9_]+").Cast<Match>().Select(word => word.Value));
             try
             {
                 var ofKeys = dialect.UniqueKeys.Replace("{count}", Sql.Text(values.Count)).Replace("{names}", names).Replace("{key}", key);
                 var keys = await sql.QueryAsync(ofKeys).ConfigureAwait(false);
-                if (keys.Count > KeysMax) return looks;
+                if (keys.Count > Tuning.KeysMax) return looks;
                 foreach (var found in keys)
                 {
                     var columns = (int)Sql.Whole(found[1]);

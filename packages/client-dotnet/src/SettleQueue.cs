@@ -11,9 +11,6 @@ namespace Tranca
     /// </summary>
     internal sealed class SettleQueue
     {
-        /// <summary>The time after which a batch ends and gives its connection back.</summary>
-        private const int BatchMs = 200;
-
         private readonly NumberTable table;
         private readonly TableCheck check;
         private readonly SettlerConnection connection;
@@ -49,7 +46,7 @@ namespace Tranca
             if (!DatabaseServer.IsFile(table.Dialect)) _ = AnnounceAsync(new[] { job });
             lock (handed)
             {
-                if (handed.Count == Settler.QueueMax) return job.Commit?.AbandonAsync() ?? Task.CompletedTask;
+                if (handed.Count == Tuning.QueueMax) return job.Commit?.AbandonAsync() ?? Task.CompletedTask;
                 handed.Enqueue(job);
                 if (!isDraining) _ = NumberTable.WithoutContext(DrainAsync);
                 isDraining = true;
@@ -94,7 +91,7 @@ namespace Tranca
             Func<Epoch, bool> isIntact = null;
             await TryAsync(() => connection.WithConnectionAsync(async sql =>
             {
-                var endMs = clock.ElapsedMilliseconds + BatchMs;
+                var endMs = clock.ElapsedMilliseconds + Tuning.BatchMs;
                 do
                 {
                     var job = next();
@@ -129,9 +126,9 @@ namespace Tranca
         {
             foreach (var ofCounter in jobs.GroupBy(job => job.Number.Row.Counter).Select(group => group.ToList()))
             {
-                for (var at = 0; at < ofCounter.Count; at += BoundReservation.BlockMax)
+                for (var at = 0; at < ofCounter.Count; at += Tuning.NumbersPerRequestMax)
                 {
-                    var block = ofCounter.Skip(at).Take(BoundReservation.BlockMax).ToList();
+                    var block = ofCounter.Skip(at).Take(Tuning.NumbersPerRequestMax).ToList();
                     var rows = block.Select(job => job.Number.Row).ToList();
                     await table.KeepPresentAsync(sql, rows).ConfigureAwait(false);
                     foreach (var job in block)
@@ -166,7 +163,7 @@ namespace Tranca
         {
             var job = new SettleJob(number);
             job.Decide(outcome);
-            return Task.WhenAny(ReportAsync(job), Task.Delay(Settler.WaitMs));
+            return Task.WhenAny(ReportAsync(job), Task.Delay(Tuning.SettleWaitMs));
         }
 
         /// <summary>Runs the work, and logs its error instead of throwing it.</summary>
@@ -207,7 +204,7 @@ namespace Tranca
             lock (unanswered)
             {
                 var isOwn = job.IsUncommitted || (job.Commit != null && !job.IsMissing);
-                if (job.Outcome == null && isOwn && unanswered.Count < Settler.QueueMax) unanswered.Add(job.Drawn);
+                if (job.Outcome == null && isOwn && unanswered.Count < Tuning.QueueMax) unanswered.Add(job.Drawn);
             }
             job.Done.TrySetResult(true);
         }

@@ -16,14 +16,8 @@ namespace Tranca
     /// </summary>
     internal sealed class SettleRounds
     {
-        private const int Page = 1000;
-        /// <summary>A round skips the other numbers of a holder once this many of them have stayed undecided.</summary>
-        private const int PendingMax = 50;
         /// <summary>The owner that the cluster's lists show for the numbers that a round has settled.</summary>
         private const string Owner = "settler";
-        private static readonly TimeSpan Round = TimeSpan.FromSeconds(2);
-        /// <summary>How long the table keeps a settled row. A cluster that is restored from a backup asks about old numbers again.</summary>
-        private static readonly TimeSpan Kept = TimeSpan.FromDays(90);
 
         private readonly ICaller caller;
         private readonly NumberTable table;
@@ -36,7 +30,7 @@ namespace Tranca
             new TaskCompletionSource<bool>(TaskCreationOptions.RunContinuationsAsynchronously);
         /// <summary>The time of the last attempt for each number in doubt, by its id. A round begins with the oldest.</summary>
         private Dictionary<long, long> triedMs = new Dictionary<long, long>();
-        private TimeSpan pruneAt = TimeSpan.FromHours(1);
+        private TimeSpan pruneAt = TimeSpan.FromMilliseconds(Tuning.FirstPruneMs);
 
         internal SettleRounds(ICaller caller, NumberTable table, TableCheck check, SettlerConnection connection, SettleQueue queue)
         {
@@ -54,7 +48,7 @@ namespace Tranca
             {
                 await queue.TryAsync(RoundAsync).ConfigureAwait(false);
                 firstRound.TrySetResult(true);
-                await Task.Delay(Round).ConfigureAwait(false);
+                await Task.Delay(Tuning.RoundMs).ConfigureAwait(false);
             }
             return true;
         }
@@ -62,7 +56,7 @@ namespace Tranca
         /// <summary>
         /// Waits briefly for the first round. Otherwise a short program would never settle the numbers of its previous run.
         /// </summary>
-        internal Task WaitForFirstRoundAsync() => Task.WhenAny(firstRound.Task, Task.Delay(Round));
+        internal Task WaitForFirstRoundAsync() => Task.WhenAny(firstRound.Task, Task.Delay(Tuning.RoundMs));
 
         /// <summary>Settles the numbers in doubt that the table can decide now. Returns how many stay in doubt.</summary>
         internal async Task<int> RoundAsync()
@@ -70,7 +64,7 @@ namespace Tranca
             await roundTurn.WaitAsync().ConfigureAwait(false);
             try
             {
-                var path = Invariant($"/v1/ops/sequence.inDoubt?database={table.Id}&limit={Page}");
+                var path = Invariant($"/v1/ops/sequence.inDoubt?database={table.Id}&limit={Tuning.PageMax}");
                 var doubts = new List<SettleJob>();
                 var left = 0;
                 JObject page = null;
@@ -83,7 +77,7 @@ namespace Tranca
                         doubts.Add(new SettleJob(new BoundReservation(caller, Owner, doubt), doubt["session"] + " " + doubt["owner"]));
                     }
                     left += doubts.Count;
-                    doubts = doubts.OrderBy(TriedMs).Take(Settler.QueueMax).ToList();
+                    doubts = doubts.OrderBy(TriedMs).Take(Tuning.QueueMax).ToList();
                     left -= doubts.Count;
                 }
                 while ((long?)page["next"] != null);
@@ -99,8 +93,8 @@ namespace Tranca
                 var settledBeforeMs = (long?)page["settledBeforeMs"];
                 if (settledBeforeMs != null && clock.Elapsed >= pruneAt)
                 {
-                    pruneAt = clock.Elapsed + TimeSpan.FromDays(1);
-                    await PruneAsync(settledBeforeMs.Value - (long)Kept.TotalMilliseconds).ConfigureAwait(false);
+                    pruneAt = clock.Elapsed + TimeSpan.FromMilliseconds(Tuning.PruneMs);
+                    await PruneAsync(settledBeforeMs.Value - Tuning.RowRetentionMs).ConfigureAwait(false);
                 }
                 return left;
             }
@@ -139,7 +133,7 @@ namespace Tranca
                 while (last == null && untried.Count > 0)
                 {
                     var job = untried.Dequeue();
-                    if (pending[job.Holder] < PendingMax) last = job;
+                    if (pending[job.Holder] < Tuning.BlockedMax) last = job;
                 }
                 if (last != null) triedMs[last.Number.Row.Reservation] = clock.ElapsedMilliseconds;
                 return last;

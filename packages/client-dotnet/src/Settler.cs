@@ -13,16 +13,8 @@ namespace Tranca
     /// </summary>
     internal sealed class Settler
     {
-        /// <summary>The limit on numbers in each queue, and in one round. The next round finds the rest.</summary>
-        internal const int QueueMax = 10000;
-        /// <summary>The longest wait for the database or the cluster to settle a number.</summary>
-        internal const int WaitMs = 5000;
-        /// <summary>A caller stops waiting if one step of the settler in the database lasts this long.</summary>
-        internal const int StepMs = 1000;
         /// <summary>The interval at which a waiting caller checks for a stall.</summary>
         internal const int LookMs = 100;
-        /// <summary>Fewer numbers than this are returned one by one, so that the cluster notices a number that always fails.</summary>
-        private const int BlockMin = 10;
 
         private readonly NumberTable table;
         private readonly SettlerConnection connection;
@@ -100,10 +92,10 @@ namespace Tranca
             if (done == null && !number.IsOpen) return;
             done = done ?? queue.Hand(number);
             if (number.Commit != null && number.IsOpen) Commits.LookNow();
-            var endMs = clock.ElapsedMilliseconds + WaitMs;
+            var endMs = clock.ElapsedMilliseconds + Tuning.SettleWaitMs;
             while (await Task.WhenAny(done, Task.Delay(LookMs)).ConfigureAwait(false) != done)
             {
-                var stallMs = number.Commit != null && number.IsCredible && !connection.HasConnection ? LookMs : StepMs;
+                var stallMs = number.Commit != null && number.IsCredible && !connection.HasConnection ? Tuning.LeaseMs : Tuning.StallMs;
                 if (clock.ElapsedMilliseconds >= endMs || (number.IsOpen && connection.IsStalled(stallMs))) return;
             }
         }
@@ -194,9 +186,9 @@ namespace Tranca
             var singles = jobs.Where(job => job.IsUncommitted && job.Number.Companions.Count == 0 && !job.Number.Cause.IsSuspect);
             foreach (var ofCounter in singles.GroupBy(job => job.Number.Row.Counter).Select(group => group.ToList()).ToList())
             {
-                for (var at = 0; at + BlockMin <= ofCounter.Count; at += BoundReservation.BlockMax)
+                for (var at = 0; at + Tuning.BlockMin <= ofCounter.Count; at += Tuning.NumbersPerRequestMax)
                 {
-                    var group = ofCounter.GetRange(at, Math.Min(BoundReservation.BlockMax, ofCounter.Count - at));
+                    var group = ofCounter.GetRange(at, Math.Min(Tuning.NumbersPerRequestMax, ofCounter.Count - at));
                     var unused = await table.UnusedOfAsync(sql, group.Select(job => job.Number.Row).ToList()).ConfigureAwait(false);
                     var last = group.Last();
                     if (!unused.Contains(last.Number.Row.Value)) continue;

@@ -25,11 +25,6 @@ namespace Tranca
         /// </summary>
         private const int AnswerMs = 2000;
         private const int StatementTimeoutS = 15;
-        /// <summary>The limit on counters in one report of the committed numbers.</summary>
-        private const int CommittedMax = 250;
-        /// <summary>The shortest interval between two reports of a failed check.</summary>
-        private const int FailureMs = 10000;
-        private const int TextBytesMax = 200;
         /// <summary>
         /// The row with the database's id. A read-only check looks for this row instead of a mark that it has written.
         /// </summary>
@@ -66,7 +61,7 @@ namespace Tranca
         /// <summary>Reports the error of a failed check to the cluster, so that <c>tranca doctor</c> can show it.</summary>
         internal void ReportFailure(long database, Exception error)
         {
-            if (sinceFailure?.ElapsedMilliseconds < FailureMs) return;
+            if (sinceFailure?.ElapsedMilliseconds < Tuning.FailureReportMs) return;
             sinceFailure = Stopwatch.StartNew();
             _ = TellAsync(new { database, failure = Cut(DriverErrors.SummaryOf(error)) });
         }
@@ -77,9 +72,9 @@ namespace Tranca
         /// </summary>
         internal async Task ReportUncommittedAsync(long database, List<long> ids)
         {
-            for (var at = 0; at < ids.Count; at += BoundReservation.BlockMax)
+            for (var at = 0; at < ids.Count; at += Tuning.NumbersPerRequestMax)
             {
-                await TellAsync(new { database, uncommitted = ids.Skip(at).Take(BoundReservation.BlockMax) }).ConfigureAwait(false);
+                await TellAsync(new { database, uncommitted = ids.Skip(at).Take(Tuning.NumbersPerRequestMax) }).ConfigureAwait(false);
             }
         }
 
@@ -131,9 +126,9 @@ namespace Tranca
         private async Task SendCommittedAsync(long database)
         {
             var all = CommittedNumbers.OfProcess.Of(database).Select(one => new JObject { ["counter"] = one.Key, ["value"] = one.Value }).ToList();
-            for (var at = 0; at < all.Count; at += CommittedMax)
+            for (var at = 0; at < all.Count; at += Tuning.CommittedMax)
             {
-                var fields = new JObject { ["database"] = database, ["committed"] = new JArray(all.Skip(at).Take(CommittedMax)) };
+                var fields = new JObject { ["database"] = database, ["committed"] = new JArray(all.Skip(at).Take(Tuning.CommittedMax)) };
                 await SendAsync(Request.Operation("sequence.checkTable", null, fields)).ConfigureAwait(false);
             }
         }
@@ -183,7 +178,7 @@ namespace Tranca
         {
             var bytes = Encoding.UTF8.GetBytes(text);
             // Remove the replacement character that remains if the cut has split a character.
-            return Encoding.UTF8.GetString(bytes, 0, Math.Min(bytes.Length, TextBytesMax)).TrimEnd('\uFFFD');
+            return Encoding.UTF8.GetString(bytes, 0, Math.Min(bytes.Length, Tuning.FailureTextBytesMax)).TrimEnd('\uFFFD');
         }
 
         private async Task TellAsync(object fields)

@@ -37,7 +37,7 @@ import tranca.sqlalchemy
 from django.conf import settings
 from django.db import connections, transaction
 from sqlalchemy.orm import Session
-from tranca import _prepared, _settle_limits, _settler, _table, _table_check
+from tranca import _prepared, _settle_limits, _settler, _table, _table_check, _tuning
 from tranca._dbapi import _bound, is_autocommit, query, time_limit
 from tranca._dialects import DIALECTS, TRANSACTION_ID, USE_WITH_SERVER
 from tranca._identity import must_be_idle
@@ -50,8 +50,8 @@ PATIENCE_S = 120
 SPEC = tranca.spec(width=6)
 
 # The tests look at the cluster right after a call, also on a busy machine.
-_settle_limits.ANSWER_S = _settle_limits.SETTLE_S = _settle_limits.STEP_S = _table_check.ANSWER_S = PATIENCE_S
-_settle_limits.POLL_S = 0.2
+_settle_limits.ANSWER_S = _tuning.SETTLE_WAIT_S = _tuning.STALL_S = _table_check.ANSWER_S = PATIENCE_S
+_tuning.ROUND_S = 0.2
 
 settings.configure(DATABASES={"default": {}})
 django.setup()
@@ -289,7 +289,7 @@ class Cases(unittest.TestCase):
         connection = pool.getconn()
         number = numbers.draw(connection, self.nf)
         connection.commit()
-        with mock.patch.object(_settle_limits, "STEP_S", 0.05):
+        with mock.patch.object(_tuning, "STALL_S", 0.05):
             self.assertIsNone(number.settle())
         pool.putconn(connection)
         self.until(lambda: self.state("000001") == "confirmed")
@@ -421,7 +421,7 @@ class Cases(unittest.TestCase):
         self.assertEqual(drawn, [1, 1, 1, 2])
 
     def test_a_draw_waits_for_the_number_that_its_process_has_rolled_back(self) -> None:
-        with mock.patch.multiple(_settle_limits, LEASE_S=PATIENCE_S, RETURN_S=PATIENCE_S):
+        with mock.patch.multiple(_tuning, LEASE_S=PATIENCE_S, DRAW_WAIT_S=PATIENCE_S):
             for _ in range(3):
                 number = self.numbers.draw(self.db, self.nf)
                 self.assertEqual(number.value, "000001")
@@ -602,7 +602,7 @@ class Cases(unittest.TestCase):
             self.post(after=last)
         rounds, now_ms = self.numbers._settler.rounds, int(time.time() * 1000)
         rows = "SELECT serial_no FROM tranca_numbers WHERE SUBSTR(counter, 1, 1) <> '#' ORDER BY serial_no"
-        for before_ms, kept in ((now_ms - _table.KEEP_MS, "1123"), (now_ms + _table.KEEP_MS, "13")):
+        for before_ms, kept in ((now_ms - _tuning.ROW_RETENTION_MS, "1123"), (now_ms + _tuning.ROW_RETENTION_MS, "13")):
             rounds._pruning = rounds._prune(before_ms)
             self.until(lambda: rounds._pruning is None)
             self.assertEqual(self.column(rows), [f"00000{digit}" for digit in kept])
@@ -928,13 +928,13 @@ class Server(Cases):
             return decide(*arguments, **options)
 
         # With this limit, each step of the settler counts as slow.
-        with mock.patch.object(settler.table, "decide", decide_after_restart), mock.patch.object(_settle_limits, "STEP_S", 0):
+        with mock.patch.object(settler.table, "decide", decide_after_restart), mock.patch.object(_tuning, "STALL_S", 0):
             self.assertEqual(self.post(after=""), "000001")
 
     def test_after_warns_and_passes_a_number_whose_transaction_goes_on(self) -> None:
         with closing(self.connect()) as other:
             slow = self.numbers.draw(other, self.nf)
-            with mock.patch.object(_settle_limits, "SETTLE_S", 0.05), self.assertLogs("tranca") as logs:
+            with mock.patch.object(_tuning, "SETTLE_WAIT_S", 0.05), self.assertLogs("tranca") as logs:
                 self.assertEqual(self.post(after=""), "000002")
             self.assertIn("number 000001 of 'nf' is still open", "".join(logs.output))
             other.commit()
@@ -1017,7 +1017,7 @@ class Server(Cases):
     def test_a_script_that_does_not_close_its_client_leaves_no_number_open(self) -> None:
         number = self.numbers.draw(self.db, self.nf)
         self.db.commit()
-        with mock.patch.multiple(_settle_limits, GATHER_S=PATIENCE_S, STEP_S=PATIENCE_S):
+        with mock.patch.multiple(_tuning, GATHER_S=PATIENCE_S, STALL_S=PATIENCE_S):
             number.settle_later(committed=True)
             _settler._finish_at_exit()
         self.assertEqual(self.state("000001"), "confirmed")
@@ -1035,7 +1035,7 @@ class Server(Cases):
         self.client = tranca.connect(ADDRESSES, self.namespace)
         self.addCleanup(self.client.close)
         holder, numbers = self.open()
-        for _ in range(_settle_limits.HOLDER_PENDING_MAX + 10):
+        for _ in range(_tuning.BLOCKED_MAX + 10):
             numbers.draw(self.db, self.nf)
         with closing(self.connect()) as other:
             abandoned = numbers.draw(other, holder.owner("other").sequence("nf", company="01"))

@@ -20,7 +20,7 @@ from unittest import mock
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
 
 import tranca
-from tranca import _settle_limits
+from tranca import _settle_limits, _tuning
 from tranca.testing import MemoryConnector
 
 PRODUCT = int(os.environ["TRANCA_PRODUCT"])
@@ -227,9 +227,12 @@ class Member(Contract):
         durations = {"ttl_ms": timedelta(minutes=1), "patience_ms": PATIENCE, "lock_delay_ms": timedelta(0)}
         self.tranca = tranca.Connector(os.environ["TRANCA_ADDRESSES"], f"contract-{secrets.token_hex(4)}", **durations)
         # The cases look at a number right after its transaction, also on a busy machine.
-        patched = mock.patch.multiple(_settle_limits, ANSWER_S=PATIENCE.seconds, SETTLE_S=PATIENCE.seconds, STEP_S=PATIENCE.seconds)
-        patched.start()
-        self.addCleanup(patched.stop)
+        for patched in (
+            mock.patch.object(_settle_limits, "ANSWER_S", PATIENCE.seconds),
+            mock.patch.multiple(_tuning, SETTLE_WAIT_S=PATIENCE.seconds, STALL_S=PATIENCE.seconds),
+        ):
+            patched.start()
+            self.addCleanup(patched.stop)
         super().setUp()
 
     def pass_time(self, duration: timedelta, is_over: Callable[[], object]) -> None:

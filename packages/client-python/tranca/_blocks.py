@@ -10,15 +10,12 @@ from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from typing import NamedTuple, overload
 
+from . import _tuning
 from ._dbapi import Connection
 from ._drawn_number import DrawnNumber
 from ._settler import Settler
 from ._table import Table, groups_of
 from .errors import TrancaError
-
-# The smallest count of rolled-back numbers that are settled as a block. Fewer are settled one by one, so that a number that fails
-# in each small transaction is still noticed.
-BLOCK_MIN = 10
 
 
 class Entry(NamedTuple):
@@ -91,7 +88,7 @@ def gather_aborted(table: Table, connection: Connection, numbers: list[DrawnNumb
     gathered: set[DrawnNumber] = set()
     with suppress(Exception):  # The error comes again when a number is settled alone.
         for rows in groups_of(singles):
-            unused = [singles[row] for row in table.unused_of(connection, rows)] if len(rows) >= BLOCK_MIN else []
+            unused = [singles[row] for row in table.unused_of(connection, rows)] if len(rows) >= _tuning.BLOCK_MIN else []
             if unused:
                 unused[-1]._companions = unused[:-1]
                 gathered.update(unused[:-1])

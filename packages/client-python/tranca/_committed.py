@@ -6,7 +6,7 @@ from __future__ import annotations
 import os
 import threading
 
-COUNTERS_MAX = 10_000
+from . import _tuning
 
 
 class CommittedNumbers:
@@ -25,7 +25,7 @@ class CommittedNumbers:
     def note(self, database: int, counter: str, value: str) -> None:
         with self._lock:
             self._largest[database, counter] = max(value, self._largest.pop((database, counter), ""))
-            if len(self._largest) > COUNTERS_MAX:
+            if len(self._largest) > _tuning.COMMITTED_COUNTERS_MAX:
                 del self._largest[next(iter(self._largest))]
 
     def of(self, database: int) -> dict[str, str]:

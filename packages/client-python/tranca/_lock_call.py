@@ -8,6 +8,7 @@ from dataclasses import dataclass
 from itertools import takewhile
 from typing import TYPE_CHECKING, Any, TypeVar
 
+from . import _tuning
 from ._durations import Duration, to_ms
 from ._enclosing import Enclosing, enclosing, must_be_outside
 from ._held import LockGrant
@@ -19,8 +20,6 @@ if TYPE_CHECKING:
     from ._session import Session
     from .owner import Owner
 
-# The protocol's limit for `proofs` and for `hints`.
-TOKENS_MAX = 64
 # How many handles of one owner the client lists in `hints`. The cluster keeps track of further ones.
 LISTED_HANDLES_MAX = 16
 
@@ -134,14 +133,14 @@ class LockCall:
         """Returns the fields `call`, `proofs` and `hints`."""
         proofs = _tokens_of([*lock._outer, *(() if self.is_block is False else around.proven)], session)
         handles = [] if self.is_single_use else session._holdings.handles_of(self.owner.name, LISTED_HANDLES_MAX)
-        hints = [token for token in [*_tokens_of(around.locks, session), *handles] if token not in proofs][-TOKENS_MAX:]
+        hints = [token for token in [*_tokens_of(around.locks, session), *handles] if token not in proofs][-_tuning.WITHIN_MAX:]
         # Even an empty list makes the owner's handles hints.
         has_hints = self.within is not None and (bool(hints) or not self.is_single_use)
         # A lock that `with` may enter is sent as a block, or a double click would be a hint. Until `with` enters it, the owner's
         # other calls list it in their hints.
         is_block = len(handles) < LISTED_HANDLES_MAX if self.is_block is None else self.is_block
         call = None if self.is_reentrant else "block" if is_block else "handle"
-        return {"call": call, "proofs": proofs[-TOKENS_MAX:] or None, "hints": hints if has_hints else None}
+        return {"call": call, "proofs": proofs[-_tuning.WITHIN_MAX:] or None, "hints": hints if has_hints else None}
 
 
 def _grants_of(locks: Iterable[HeldLock]) -> list[LockGrant]:

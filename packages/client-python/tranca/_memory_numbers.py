@@ -10,12 +10,12 @@ from dataclasses import dataclass, field
 from datetime import datetime, timedelta, timezone
 from typing import Any
 
+from . import _tuning
 from ._blocks import DrawnNumbers
 from ._dbapi import Connection, autocommit, has_begun, is_autocommit
 from ._drawn_number import DrawnNumber
 from ._enclosing import KnownTransaction, enclosing, enter, must_hold_locks
 from ._mistakes import NotInTransaction, TransactionEnded, describe, nested_transaction
-from ._numbers import COUNT_MAX
 from ._sequence import Sequence, sequence_of
 from ._source import Source
 from .errors import Refused, TrancaError
@@ -167,7 +167,7 @@ class MemoryNumbers:
         return self._counters.draw(connection, sequence)
 
     def draw_many(self, connection: Connection, sequence: Sequence | str, count: int, **options: Any) -> DrawnNumbers:
-        if isinstance(count, bool) or not isinstance(count, int) or not 0 <= count <= COUNT_MAX:
+        if isinstance(count, bool) or not isinstance(count, int) or not 0 <= count <= _tuning.SEQUENCE_COUNT_MAX:
             raise TrancaError(*describe("badCount", repr(count)))
         with ExitStack() as undo:
             numbers = []

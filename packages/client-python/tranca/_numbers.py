@@ -9,6 +9,7 @@ from dataclasses import replace
 from typing import Any
 from weakref import WeakValueDictionary
 
+from . import _tuning
 from ._blocks import DrawnNumbers, gather_aborted, members_of
 from ._caller import Caller
 from ._dbapi import Connection, autocommit, driver_of, has_begun, is_autocommit, is_known_idle
@@ -24,18 +25,12 @@ from ._server import is_file
 from ._settle_reports import wait_for_answer
 from ._settler import Settler
 from ._steps import Future
-from ._table import BLOCK_MAX, Row, Table
+from ._table import Row, Table
 from ._threads import log
 from ._transaction import Attempt
 from .errors import Refused, TrancaError
 from .owner import spec
 
-# The time after which a reserved number is in doubt. That does no harm to a transaction that has the number and is still running.
-RESERVATION_TTL_MS = 10_000
-# Each further number of one call adds this, for the time that its document takes.
-TTL_EACH_MS = 10
-SKIPS_MAX = 10_000
-COUNT_MAX = 10_000
 
 # The connections that are inside `transaction`, by their `id`: each with its thread and the id of its database.
 _inside: dict[int, tuple[int, int]] = {}
@@ -271,7 +266,7 @@ class Numbers:
         self._settler.returns.wait(sequence)
         if after is not None:
             self._settle_after(sequence, after)
-        for _ in range(SKIPS_MAX):
+        for _ in range(_tuning.SKIPS_MAX):
             (number,) = self._reserve(sequence, after)
             drawn.append(number)
             if after and len(after) != len(number.value):
@@ -312,17 +307,17 @@ class Numbers:
     ) -> DrawnNumbers:
         """Reserves `count` numbers and writes their rows with `use`. `drawn` gets each block or number that must be settled, also
         if this call fails."""
-        if isinstance(count, bool) or not isinstance(count, int) or not 0 <= count <= COUNT_MAX:
+        if isinstance(count, bool) or not isinstance(count, int) or not 0 <= count <= _tuning.SEQUENCE_COUNT_MAX:
             raise TrancaError(*describe("badCount", repr(count)))
         self._settler.returns.wait(sequence)
-        size = BLOCK_MAX if self._table.dialect.use_many else 1
+        size = _tuning.NUMBERS_PER_REQUEST_MAX if self._table.dialect.use_many else 1
         blocks: dict[DrawnNumber, str] = {}
         left, skips = count, 0
         try:
             while left > 0:
-                if skips >= SKIPS_MAX:
+                if skips >= _tuning.SKIPS_MAX:
                     raise TrancaError("counterBehind", describe("counterBehind", sequence.name)[1])
-                ttl_ms = RESERVATION_TTL_MS + TTL_EACH_MS * (count - 1)
+                ttl_ms = _tuning.DRAW_TTL_MS + _tuning.DRAW_TTL_EACH_MS * (count - 1)
                 reserved = {number._row: number for number in self._reserve(sequence, None, min(left, size), ttl_ms)}
                 try:
                     transaction, rows = use(list(reserved))
@@ -351,7 +346,7 @@ class Numbers:
             block._drawn_in = (connection, drawn_in)
         return DrawnNumbers(self._settler, list(blocks))
 
-    def _reserve(self, sequence: Sequence, after: str | None, count: int = 1, ttl_ms: int = RESERVATION_TTL_MS) -> list[DrawnNumber]:
+    def _reserve(self, sequence: Sequence, after: str | None, count: int = 1, ttl_ms: int = _tuning.DRAW_TTL_MS) -> list[DrawnNumber]:
         """Reserves at least one number, and at most `count`."""
         must_hold_locks()
         fields = {**sequence._draw_fields, "ttlMs": ttl_ms, "database": self._table.database, "count": count if count > 1 else None}

@@ -7,18 +7,12 @@ from collections.abc import Callable, Iterable
 from contextlib import suppress
 from typing import Literal, NamedTuple
 
+from . import _tuning
 from ._dbapi import Connection, query, short_transaction, texts
 from ._dialects import Dialect
 from ._driver_errors import violation_of
 from ._threads import log
 
-# MariaDB names no table, so many keys may have the name in its error.
-KEYS_MAX = 200
-# A key with more values has too many ways to divide them among fewer columns.
-VALUES_MAX = 10
-MESSAGE_MAX = 2_000
-# A number this far below the failing one counts as recent.
-RECENT_MAX = 100
 # A value that can be looked for. Other signs would need each engine's and each driver's escapes. An error shows `null` for no
 # value, and three dots at the end of one that is cut short.
 _PLAIN_VALUE = re.compile(r"(?!null$|.*\.{3}$)[\w ./#-]*")
@@ -42,7 +36,7 @@ class Failure:
 
     def __init__(self, error: BaseException, dialect: Dialect) -> None:
         self._dialect = dialect
-        self.violation = violation_of(error, dialect)[:MESSAGE_MAX]
+        self.violation = violation_of(error, dialect)[:_tuning.MESSAGE_MAX]
         found = re.search(dialect.key_values, self.violation) if dialect.key_values else None
         self._key = found[1] if found else ""
 
@@ -82,12 +76,12 @@ class Failure:
 
     def _look_up(self, connection: Connection, values: list[str]) -> list[_KeyLook]:
         """Looks into each unique key that the message may be about. Empty: nobody can look."""
-        if not self._dialect.unique_keys or len(values) > VALUES_MAX or not all(map(_PLAIN_VALUE.fullmatch, values)):
+        if not self._dialect.unique_keys or len(values) > _tuning.KEY_VALUES_MAX or not all(map(_PLAIN_VALUE.fullmatch, values)):
             return []
         names = _list_of(re.findall(r"\w+", self.violation, re.ASCII))
         with suppress(Exception), short_transaction(connection):  # The user may lack the right to read.
             keys = query(connection, self._dialect.unique_keys.format(count=len(values), names=names, key=self._key))
-            if len(keys) <= KEYS_MAX:
+            if len(keys) <= _tuning.KEYS_MAX:
                 return [self._look_into(connection, start, int(columns), values) for start, columns in map(texts, keys)]
         return []
 
@@ -114,7 +108,7 @@ def _is_recent_number(column: str, text: str, value: str) -> bool:
     is_prefix = start + value == text or not re.search(r"[\d.]$", start)
     is_earlier = len(ending) == len(value) and re.fullmatch(r"[0-9][0-9A-Z]*", ending) is not None and ending < value
     # Numbers with letters have no such distance, so all earlier ones count.
-    return is_prefix and is_earlier and not ((value + ending).isdigit() and int(value) - int(ending) > RECENT_MAX)
+    return is_prefix and is_earlier and not ((value + ending).isdigit() and int(value) - int(ending) > _tuning.RECENT_MAX)
 
 
 def ask(connection: Connection, has_document: Callable[[], object]) -> Cause | None:

@@ -9,6 +9,7 @@ from itertools import islice
 from typing import Optional
 
 from . import _settle_limits as limits
+from . import _tuning
 from ._caller import Caller
 from ._dbapi import Connection, time_limit
 from ._drawn_number import DrawnNumber
@@ -19,7 +20,7 @@ from ._settle_reports import Reports, warn
 from ._settle_rounds import Rounds
 from ._source import Source
 from ._steps import Future
-from ._table import BLOCK_MAX, Table
+from ._table import Table
 from ._threads import call_back, log
 from .errors import Closed, TrancaError
 
@@ -85,7 +86,7 @@ class Batches:
             if has_work or any(job.due <= now for job in later):
                 later = self._batch(later)
             elif later or not has_ended:
-                news.wait(min([limits.POLL_S, *(job.due - now for job in later)]))
+                news.wait(min([_tuning.ROUND_S, *(job.due - now for job in later)]))
             else:
                 break
         self._has_worker.release()
@@ -139,7 +140,7 @@ class Batches:
 
         The holders of the `unproven` numbers have reported a COMMIT too. Only a person can decide about one without a row.
         """
-        jobs = [job for job in islice(due, BLOCK_MAX) if job is job.number._commit]
+        jobs = [job for job in islice(due, _tuning.NUMBERS_PER_REQUEST_MAX) if job is job.number._commit]
         rows = [number._row for number in [*unproven, *(job.number for job in jobs)]]
         try:
             present = set(self._table.committed_of(connection, rows) if rows else ())
@@ -160,14 +161,14 @@ class Batches:
     def _use(self, connection: Connection, due: deque[Job], left: list[Job], missing: Missing) -> None:
         """Settles the due jobs, and then works on the round. The round has a share of each batch, so that callers cannot starve
         it."""
-        until = time.monotonic() + limits.BATCH_S
+        until = time.monotonic() + _tuning.BATCH_S
         while due and time.monotonic() < until:
             job = due.popleft()
             try:
                 self._try_settle(connection, missing, job.number, job)
             except Exception as error:  # Each driver has its own errors.
                 self._postpone(job, error, left)
-        until = max(until, time.monotonic() + limits.BATCH_S / 2)
+        until = max(until, time.monotonic() + _tuning.BATCH_S / 2)
         while self._rounds.step(connection, partial(self._try_settle, connection, missing)) and time.monotonic() < until:
             pass
 
@@ -199,7 +200,7 @@ class Batches:
             left.append(job)
         elif (job.number._is_uncommitted or job is job.number._commit) and not self._session.has_ended:
             # Only this process is sure to know how the transaction ended, so it keeps trying. All such jobs share one batch.
-            job.due = (now // limits.POLL_S + 1) * limits.POLL_S
+            job.due = (now // _tuning.ROUND_S + 1) * _tuning.ROUND_S
             left.append(job)
             if attempts == len(limits.RETRY_S):
                 warn(job.number, error)

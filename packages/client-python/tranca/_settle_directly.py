@@ -6,7 +6,7 @@ from collections.abc import Iterator
 from contextlib import contextmanager, suppress
 from itertools import takewhile
 
-from . import _settle_limits as limits
+from . import _tuning
 from ._dbapi import Connection, time_limit
 from ._drawn_number import DrawnNumber
 from ._held_connection import HeldConnection
@@ -68,7 +68,7 @@ class DirectSettler:
         # `has_document` expects a connection as the pool gives it.
         ours = [one for one in numbers if self._returns.is_awaited(one) and not one._has_document]
         answers: list[Future] = []
-        until = time.monotonic() + limits.BATCH_S
+        until = time.monotonic() + _tuning.BATCH_S
         if not ours:
             return answers
         with suppress(Exception), _rolling_back(connection):  # The settler's thread asks again, and reports its error.

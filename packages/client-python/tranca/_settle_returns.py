@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections import Counter
 
-from . import _settle_limits as limits
+from . import _tuning
 from ._drawn_number import DrawnNumber
 from ._real_time import time
 from ._sequence import Sequence
@@ -35,17 +35,17 @@ class Returns:
         if not number._is_uncommitted or number.committed is not None or number._is_lost:
             return False
         if number._keeps_failing is None and (number._failure is None or number._failure.violation):
-            if len(self._suspicious) >= limits.QUEUE_MAX:
+            if len(self._suspicious) >= _tuning.QUEUE_MAX:
                 self._suspicious.clear()
             key = (number._row.counter, number.value)
             self._suspicious[key] += 1
-            number._keeps_failing = self._suspicious[key] >= limits.SUSPICIOUS_MAX
+            number._keeps_failing = self._suspicious[key] >= _tuning.SUSPICIOUS_MAX
         return not number._keeps_failing
 
     def wait(self, sequence: Sequence) -> None:
         """Waits a moment for the numbers of this sequence that the process has just rolled back. Call it before a draw."""
         for job in () if not self._returning or cannot_wait() else self._returning.copy():
             while job.attempts == 0 and sequence._includes(job.number._counter) and not job.tried.is_done:
-                if time.monotonic() >= job.due + (limits.LEASE_S if self._progress.awaits_connection else limits.RETURN_S):
+                if time.monotonic() >= job.due + (_tuning.LEASE_S if self._progress.awaits_connection else _tuning.DRAW_WAIT_S):
                     break
-                job.tried.wait(limits.LEASE_S / 10)
+                job.tried.wait(_tuning.LEASE_S / 10)

@@ -9,6 +9,7 @@ from itertools import islice
 from typing import Any
 
 from . import _settle_limits as limits
+from . import _tuning
 from ._caller import Caller
 from ._dbapi import Connection, time_limit
 from ._drawn_number import DrawnNumber
@@ -16,7 +17,7 @@ from ._real_time import time
 from ._settle_progress import Progress
 from ._settle_reports import warn
 from ._steps import Future
-from ._table import KEEP_MS, Table
+from ._table import Table
 from ._table_check import TableCheck
 
 OWNER = "settler"
@@ -46,7 +47,7 @@ class Rounds:
         self._tried: dict[int, float] = {}
         self._has_listed = False
         self._pruning: Iterator[None] | None = None
-        self._prune_at = time.monotonic() + limits.FIRST_PRUNE_S
+        self._prune_at = time.monotonic() + _tuning.FIRST_PRUNE_S
         self._settled_before_ms: int | None = None
 
     @property
@@ -60,8 +61,8 @@ class Rounds:
             self._tried = {number.id: self._tried.get(number.id, 0.0) for number in doubts}
             self._round = (deque(sorted(doubts, key=lambda number: self._tried[number.id])), Counter())
             if self._settled_before_ms is not None and time.monotonic() >= self._prune_at:
-                self._prune_at = time.monotonic() + limits.PRUNE_S
-                self._pruning = self._prune(self._settled_before_ms - KEEP_MS)
+                self._prune_at = time.monotonic() + _tuning.PRUNE_S
+                self._pruning = self._prune(self._settled_before_ms - _tuning.ROW_RETENTION_MS)
         finally:
             self._has_listed = True
 
@@ -79,7 +80,7 @@ class Rounds:
         doubts, pending = self._round
         while doubts:
             number = doubts.popleft()
-            if pending[number._holder] >= limits.HOLDER_PENDING_MAX:
+            if pending[number._holder] >= _tuning.BLOCKED_MAX:
                 continue
             is_first, self._tried[number.id] = not self._tried.get(number.id), time.monotonic()
             try:
@@ -102,7 +103,7 @@ class Rounds:
         database, after = self._table.database, None
         while True:
             page = self._session.request(
-                "sequence.inDoubt", {"database": database, "limit": limits.PAGE_SIZE, "after": after, **filters}
+                "sequence.inDoubt", {"database": database, "limit": _tuning.PAGE_MAX, "after": after, **filters}
             )
             self._settled_before_ms = page.get("settledBeforeMs")
             if self._check.note(self._table.dialect, database, page) or self._table.has_moved:

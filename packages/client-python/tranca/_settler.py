@@ -12,7 +12,7 @@ from contextlib import suppress
 from functools import partial
 from weakref import WeakSet
 
-from . import _settle_limits as limits
+from . import _tuning
 from ._caller import Caller
 from ._drawn_number import DrawnNumber
 from ._real_time import time
@@ -52,7 +52,7 @@ class Settler:
         if number._commit is not None:
             self._start_commit(number._commit)
             return number._commit
-        if number.committed is not None or number._is_lost or len(self._jobs.unfinished) >= limits.QUEUE_MAX:
+        if number.committed is not None or number._is_lost or len(self._jobs.unfinished) >= _tuning.QUEUE_MAX:
             return None
         job = Job(number, pause_s)
         self.returns.follow(job)
@@ -64,12 +64,12 @@ class Settler:
         job.is_started = True
         if job.number._is_proven and not cannot_wait():
             self._jobs.finish(job.number, job, "used")
-        elif len(self._jobs.unfinished) >= limits.QUEUE_MAX:
+        elif len(self._jobs.unfinished) >= _tuning.QUEUE_MAX:
             self._jobs.report_unproven(job)
         else:
             # The program may soon close its pool. Any other number would then stay in doubt, so it must not wait.
             job.is_gathering = job.number._is_credible
-            job.due = time.monotonic() + (limits.GATHER_S if job.is_gathering else 0.0)
+            job.due = time.monotonic() + (_tuning.GATHER_S if job.is_gathering else 0.0)
             self.batches.hand_over(job)
 
     def settle(self, numbers: list[DrawnNumber]) -> None:
@@ -99,14 +99,14 @@ class Settler:
             self.wait_for(left)
 
     def wait_for(self, numbers: list[DrawnNumber]) -> None:
-        until = time.monotonic() + limits.SETTLE_S
+        until = time.monotonic() + _tuning.SETTLE_WAIT_S
         jobs = [job for job in map(self.settle_soon, numbers) if job is not None]
         for job in jobs:
             self.batches.hurry(job)
         for job in jobs:
-            while not cannot_wait() and not job.tried.wait(limits.STEP_S / 20):
+            while not cannot_wait() and not job.tried.wait(_tuning.STALL_S / 20):
                 is_known = job is job.number._commit and job.number._is_credible
-                stall_s = limits.LEASE_S if is_known and self._progress.awaits_connection else limits.STEP_S
+                stall_s = _tuning.LEASE_S if is_known and self._progress.awaits_connection else _tuning.STALL_S
                 if time.monotonic() >= until or self._progress.has_stalled(stall_s):
                     # The caller may hold the last connection of the pool. The settler still looks for the rows.
                     for number in numbers:
@@ -116,7 +116,7 @@ class Settler:
 
     def wait_for_all_attempts(self, numbers: list[DrawnNumber]) -> None:
         """As `wait_for`, but it outlasts a slow or failed connection, as after a restart of the database."""
-        until = time.monotonic() + limits.SETTLE_S
+        until = time.monotonic() + _tuning.SETTLE_WAIT_S
         for job in [self.settle_soon(number) for number in numbers]:
             if job is not None and not cannot_wait():
                 job.ended.wait(until - time.monotonic())
@@ -138,11 +138,11 @@ class Settler:
                 self.rounds.begin()
             except Exception as error:  # The next round asks again.
                 self.batches.log_failure(error)
-            if self._progress.has_stalled(limits.SETTLE_S):
+            if self._progress.has_stalled(_tuning.SETTLE_WAIT_S):
                 for job in self._jobs.unfinished.copy():
                     self._jobs.report_unproven(job)
             self.batches.wake()
-            if self._session.wait_for_end(limits.POLL_S):
+            if self._session.wait_for_end(_tuning.ROUND_S):
                 self.batches.wake()
                 return
 
@@ -155,7 +155,7 @@ if hasattr(os, "register_at_fork"):
 @atexit.register
 def _finish_at_exit() -> None:
     """Waits a moment for reported commits, so that a script that ends without closing its client leaves none in doubt."""
-    until = time.monotonic() + limits.STEP_S
+    until = time.monotonic() + _tuning.STALL_S
     for settler in list(_settlers):
         for job in settler._jobs.unfinished.copy():
             if job is job.number._commit:

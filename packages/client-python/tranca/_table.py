@@ -12,6 +12,7 @@ from contextlib import suppress
 from dataclasses import dataclass
 from typing import Literal, NamedTuple
 
+from . import _tuning
 from ._dbapi import Connection, Values, autocommit, execute, has_begun, is_known_idle, literal, query, short_transaction, texts
 from ._dialects import DIALECTS, TRANSACTION_ID, USE_WITH_SERVER
 from ._epoch import Epoch, IntactEpoch, epoch_of
@@ -20,9 +21,6 @@ from ._mistakes import NotInTransaction, unread_row, wrong_database
 from ._prepared import PreparedStatements
 from ._server import is_file, must_be_writable
 
-KEEP_MS = 90 * 86_400_000
-# The largest count of numbers in one statement or request.
-BLOCK_MAX = 500
 # The code of the warning `ER_WARNING_NOT_COMPLETE_ROLLBACK` of MariaDB and MySQL.
 INCOMPLETE_ROLLBACK = "1196"
 
@@ -58,7 +56,7 @@ def groups_of(rows: Iterable[Row]) -> Iterator[list[Row]]:
     of_counter: dict[str, list[Row]] = {}
     for row in rows:
         of_counter.setdefault(row.counter, []).append(row)
-    return (same[at : at + BLOCK_MAX] for same in of_counter.values() for at in range(0, len(same), BLOCK_MAX))
+    return (same[at : at + _tuning.NUMBERS_PER_REQUEST_MAX] for same in of_counter.values() for at in range(0, len(same), _tuning.NUMBERS_PER_REQUEST_MAX))
 
 
 def _with_rows(sql: str, rows: list[Row]) -> str:

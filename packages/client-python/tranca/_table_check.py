@@ -6,6 +6,7 @@ import math
 import time as standard_time
 from typing import Any, Literal
 
+from . import _tuning
 from ._caller import Caller
 from ._committed import committed_numbers
 from ._dbapi import Connection, Values, execute, query, short_transaction, time_limit
@@ -20,11 +21,6 @@ from .errors import TrancaError
 
 # A check waits this long for each answer of the cluster.
 ANSWER_S = 2.0
-# The largest count of counters in one request.
-COMMITTED_MAX = 250
-# The cluster hears of a failed check at most this often.
-FAILURE_S = 10.0
-TEXT_BYTES_MAX = 200
 # A check that writes no mark looks for this row instead.
 ID_ROW = {"counter": "#database", "mark": "#"}
 
@@ -58,14 +54,14 @@ class TableCheck:
         """Takes note of an answer to `sequence.inDoubt`, and returns whether it asks for a check."""
         if page.get("restoredMs") not in (None, self._restored_ms):
             numbers = [{"counter": counter, "value": value} for counter, value in committed_numbers.of(database).items()]
-            for at in range(0, len(numbers), COMMITTED_MAX):
-                self._ask("sequence.checkTable", {"database": database, "committed": numbers[at : at + COMMITTED_MAX]})
+            for at in range(0, len(numbers), _tuning.COMMITTED_MAX):
+                self._ask("sequence.checkTable", {"database": database, "committed": numbers[at : at + _tuning.COMMITTED_MAX]})
             self._restored_ms = page["restoredMs"]
         return bool(page.get("checkDue")) and not self._is_final(dialect)
 
     def report_failure(self, database: int, error: Exception) -> None:
         """Lets `tranca doctor` name the error."""
-        if time.monotonic() >= self._failed_at + FAILURE_S:
+        if time.monotonic() >= self._failed_at + _tuning.FAILURE_REPORT_S:
             self._failed_at = time.monotonic()
             self._tell({"database": database, "failure": _cut(summary_of(error))})
 
@@ -136,4 +132,4 @@ def _count(connection: Connection, dialect: Dialect, task: dict[str, Any]) -> li
 
 
 def _cut(text: str) -> str:
-    return text.encode(errors="replace")[:TEXT_BYTES_MAX].decode(errors="ignore")
+    return text.encode(errors="replace")[:_tuning.FAILURE_TEXT_BYTES_MAX].decode(errors="ignore")

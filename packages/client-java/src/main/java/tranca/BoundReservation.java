@@ -19,8 +19,6 @@ import java.util.function.Supplier;
 final class BoundReservation {
   /** The refusals which mean that another client has already settled the number. */
   private static final Set<String> SETTLED_BEFORE = Set.of("notReserved", "reservationLost");
-  /** The most numbers that one request or one SQL statement carries. */
-  static final int BLOCK_MAX = 500;
 
   final long id;
   final String value;

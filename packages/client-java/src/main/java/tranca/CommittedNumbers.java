@@ -11,14 +11,12 @@ final class CommittedNumbers {
   /** The one instance. It belongs to the process, so that it outlives each session. */
   static final CommittedNumbers OF_PROCESS = new CommittedNumbers();
 
-  private static final int COUNTERS_MAX = 10_000;
-
   /** The largest number for each database and counter. When the map is full, it drops the least recently used entry. */
   private final Map<Map.Entry<Long, String>, String> largest = new LinkedHashMap<>(16, 0.75f, true);
 
   synchronized void note(long database, String counter, String value) {
     largest.merge(Map.entry(database, counter), value, (known, given) -> known.compareTo(given) > 0 ? known : given);
-    if (largest.size() > COUNTERS_MAX) largest.remove(largest.keySet().iterator().next());
+    if (largest.size() > Tuning.COMMITTED_COUNTERS_MAX) largest.remove(largest.keySet().iterator().next());
   }
 
   synchronized Map<String, String> of(long database) {

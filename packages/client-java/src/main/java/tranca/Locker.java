@@ -15,7 +15,6 @@ final class Locker {
    */
   enum Holder { CALL, ONLY_CALL, OWNER }
 
-  private static final int TOKENS_MAX = 64;
   private static final String CURES =
       "SELECT ... FOR UPDATE, or use guardsRows(false) of LockRequest if the lock guards no rows of this transaction";
 
@@ -132,6 +131,6 @@ final class Locker {
   private static List<Long> tokensOf(List<Lock> locks, Session session) {
     Set<Long> tokens = new LinkedHashSet<>();
     for (Lock lock : locks) lock.used().stream().filter(used -> used.session == session).forEach(used -> tokens.add(used.holding.token));
-    return new ArrayList<>(tokens).subList(Math.max(0, tokens.size() - TOKENS_MAX), tokens.size());
+    return new ArrayList<>(tokens).subList(Math.max(0, tokens.size() - Tuning.WITHIN_MAX), tokens.size());
   }
 }

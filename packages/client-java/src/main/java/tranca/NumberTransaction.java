@@ -13,11 +13,6 @@ import javax.sql.DataSource;
 
 /** One call of {@link Numbers#transaction}: it begins and ends the transaction, and settles its numbers. */
 final class NumberTransaction implements Numbers.Draw {
-  /**
-   * The fewest rolled-back numbers that are settled as a block. Fewer are settled one by one, so that a number which
-   * fails in every small transaction is noticed.
-   */
-  private static final int BLOCK_MIN = 10;
   /** The SQL state with which PostgreSQL refuses all statements of a transaction after one has failed. */
   private static final String FAILED_TRANSACTION = "25P02";
 
@@ -294,8 +289,8 @@ final class NumberTransaction implements Numbers.Draw {
       singles.computeIfAbsent(one.row.get("counter"), counter -> new ArrayList<>()).add(number);
     }
     for (List<DrawnNumber> same : singles.values()) {
-      for (int at = 0; at + BLOCK_MIN <= same.size(); at += BoundReservation.BLOCK_MAX) {
-        List<DrawnNumber> group = new ArrayList<>(same.subList(at, Math.min(same.size(), at + BoundReservation.BLOCK_MAX)));
+      for (int at = 0; at + Tuning.BLOCK_MIN <= same.size(); at += Tuning.NUMBERS_PER_REQUEST_MAX) {
+        List<DrawnNumber> group = new ArrayList<>(same.subList(at, Math.min(same.size(), at + Tuning.NUMBERS_PER_REQUEST_MAX)));
         List<Map<String, Object>> rows = new ArrayList<>();
         for (DrawnNumber number : group) rows.add(number.reservation.row);
         Set<Object> unused = table.guarded(connection, () -> {}, sql -> table.unusedOf(sql, rows));
@@ -313,7 +308,7 @@ final class NumberTransaction implements Numbers.Draw {
    * left to the settler.
    */
   private void decide(Connection connection) throws SQLException {
-    if (reserved.size() >= BLOCK_MIN) gatherAborted(connection);
+    if (reserved.size() >= Tuning.BLOCK_MIN) gatherAborted(connection);
     List<BoundReservation> missing = new ArrayList<>();
     for (DrawnNumber number : reserved) {
       if (number.reservation.outcome != null) continue;

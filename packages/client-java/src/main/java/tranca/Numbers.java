@@ -25,16 +25,6 @@ import javax.sql.DataSource;
  */
 public final class Numbers implements AutoCloseable {
   /**
-   * The time to live of a reservation. After it, any client may settle the number. A longer transaction is still safe,
-   * because the database makes that client wait.
-   */
-  private static final long TTL_MS = 10_000;
-  /** The time to live that each further number of one draw adds, to allow for writing its document. */
-  private static final long TTL_EACH_MS = 10;
-  private static final int COUNT_MAX = 10_000;
-  /** The most numbers that one draw skips because documents already have them. */
-  private static final int SKIPS_MAX = 10_000;
-  /**
    * The connections that are inside {@link #transaction}, and the pairs of thread and pool that are. It detects nested
    * transactions.
    */
@@ -296,8 +286,8 @@ public final class Numbers implements AutoCloseable {
     if (connection.getAutoCommit()) throw new NotInTransactionException();
     opening.open();
     settler.awaitReturns(sequence);
-    for (int skips = 0; skips < SKIPS_MAX; skips++) {
-      DrawnNumber number = reserve(connection, owner, sequence, 1, TTL_MS).get(0);
+    for (int skips = 0; skips < Tuning.SKIPS_MAX; skips++) {
+      DrawnNumber number = reserve(connection, owner, sequence, 1, Tuning.DRAW_TTL_MS).get(0);
       reserved.add(number);
       try {
         if (form == Form.POOLED) table.useQuickly(connection, number);
@@ -323,17 +313,17 @@ public final class Numbers implements AutoCloseable {
    */
   DrawnNumbers drawMany(Connection connection, Owner owner, Sequence sequence, int count, List<DrawnNumber> reserved, Form form)
       throws SQLException {
-    if (count < 0 || count > COUNT_MAX) throw Mistake.of("badCount", count);
+    if (count < 0 || count > Tuning.SEQUENCE_COUNT_MAX) throw Mistake.of("badCount", count);
     if (connection.getAutoCommit()) throw new NotInTransactionException();
     opening.open();
     settler.awaitReturns(sequence);
-    int sizeMax = table.dialect.has("useMany") ? BoundReservation.BLOCK_MAX : 1;
-    long ttlMs = TTL_MS + TTL_EACH_MS * (count - 1);
+    int sizeMax = table.dialect.has("useMany") ? Tuning.NUMBERS_PER_REQUEST_MAX : 1;
+    long ttlMs = Tuning.DRAW_TTL_MS + Tuning.DRAW_TTL_EACH_MS * (count - 1);
     List<DrawnNumber> numbers = new ArrayList<>();
     Map<DrawnNumber, String> blocks = new LinkedHashMap<>();
     try {
       for (int skips = 0; numbers.size() < count; ) {
-        if (skips >= SKIPS_MAX) throw Mistake.of("counterBehind", sequence.fields.get("name"));
+        if (skips >= Tuning.SKIPS_MAX) throw Mistake.of("counterBehind", sequence.fields.get("name"));
         List<DrawnNumber> group = reserve(connection, owner, sequence, Math.min(count - numbers.size(), sizeMax), ttlMs);
         reserved.addAll(group);
         int asked = group.size();

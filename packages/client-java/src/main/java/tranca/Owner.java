@@ -18,7 +18,6 @@ public final class Owner implements AutoCloseable {
    */
   public static final Duration FOREVER = Duration.ofMillis(-1);
 
-  private static final int PAGE = 1_000;
   /** The `document` of a number in doubt whose program has ended before it confirmed the number or rolled it back. */
   private static final String HOLDER_LOST = "holderLost";
 
@@ -335,7 +334,7 @@ public final class Owner implements AutoCloseable {
     Object period = wanted.get("period");
     Session live = session.live(Wait.INTERRUPTIBLE);
     List<ReservedNumber> found = new ArrayList<>();
-    Map<String, Object> asked = new HashMap<>(Map.of("prefix", sequenceName, "limit", PAGE));
+    Map<String, Object> asked = new HashMap<>(Map.of("prefix", sequenceName, "limit", Tuning.PAGE_MAX));
     do {
       Map<String, Object> page = live.request("sequence.inDoubt", asked);
       for (Object one : (List<?>) page.get("numbers")) {

@@ -29,15 +29,8 @@ final class RollbackCause {
   private static final String NUMBER_KEY = "numberKey";
   private static final String VIOLATED = "keyViolated";
   private static final String OTHER = "other";
-  /** The most unique keys that are queried. MariaDB's error names no table, so many keys may match its key name. */
-  private static final int KEYS_MAX = 200;
-  /**
-   * The most values in a violated key that is queried. With more, there are too many ways to assign them to columns.
-   */
-  private static final int VALUES_MAX = 10;
   /** The largest distance below the failing number at which another number counts as recently issued. */
-  private static final BigInteger RECENT_MAX = BigInteger.valueOf(100);
-  private static final int MESSAGE_MAX = 2_000;
+  private static final BigInteger RECENT_MAX = BigInteger.valueOf(Tuning.RECENT_MAX);
   private static final int LOOK_S = 2;
   /**
    * Matches a key value that can be put into a query. Other characters would need escapes that differ for each engine
@@ -75,7 +68,7 @@ final class RollbackCause {
   /** Records the error that has ended the transaction. */
   void note(Throwable error, Dialect dialect) {
     String message = DriverErrors.violationOf(error, dialect);
-    violation = message.substring(0, Math.min(message.length(), MESSAGE_MAX));
+    violation = message.substring(0, Math.min(message.length(), Tuning.MESSAGE_MAX));
     if (violation.isEmpty() || !dialect.has("keyValues")) return;
     Matcher found = Pattern.compile(dialect.get("keyValues").text).matcher(violation);
     if (found.find()) key = found.group(1);
@@ -184,14 +177,14 @@ final class RollbackCause {
 
   /** Queries each unique key that the error message may refer to. Returns an empty list if no query is possible. */
   private List<KeyLook> lookUp(Statements sql, List<String> values, String separator) {
-    boolean isPlain = values.size() <= VALUES_MAX && values.stream().allMatch(PLAIN_VALUE.asMatchPredicate());
+    boolean isPlain = values.size() <= Tuning.KEY_VALUES_MAX && values.stream().allMatch(PLAIN_VALUE.asMatchPredicate());
     if (!sql.dialect.has("uniqueKeys") || !isPlain) return List.of();
     String names = listOf(WORD.matcher(violation).results().map(MatchResult::group));
     String ofKeys =
         sql.dialect.get("uniqueKeys").text.replace("{count}", String.valueOf(values.size())).replace("{names}", names).replace("{key}", key);
     try {
       List<List<String>> keys = sql.select(new Dialect.Sql(ofKeys), Map.of());
-      if (keys.size() > KEYS_MAX) return List.of();
+      if (keys.size() > Tuning.KEYS_MAX) return List.of();
       List<KeyLook> looks = new ArrayList<>();
       for (List<String> one : keys) {
         int columns = Integer.parseInt(one.get(1));

@@ -35,44 +35,7 @@ import javax.sql.DataSource;
  * while it holds that connection.
  */
 final class Settler {
-  private static final long ROUND_NS = TimeUnit.SECONDS.toNanos(2);
-  private static final long BATCH_NS = TimeUnit.MILLISECONDS.toNanos(200);
-  /**
-   * The time after which callers stop waiting for one step of the settler. That step may be waiting for the caller
-   * itself, which holds the pool's last connection or the uncommitted row.
-   */
-  private static final long STEP_NS = TimeUnit.SECONDS.toNanos(1);
-  /** The longest time for which a caller that already knows its outcome waits for the settler to get a connection. */
-  private static final long LEASE_NS = TimeUnit.MILLISECONDS.toNanos(100);
-  /** A draw waits at most this long for the numbers that its process has just rolled back. */
-  private static final long RETURN_NS = TimeUnit.MILLISECONDS.toNanos(500);
-  /**
-   * The number of rollbacks of one number after which draws no longer wait for it, because a stored document may have
-   * it.
-   */
-  private static final int SUSPICIOUS_MAX = 3;
-  /** The time for which reported commits are collected, so that one statement finds the rows of many. */
-  private static final long GATHER_NS = TimeUnit.MILLISECONDS.toNanos(100);
-  private static final long CALLER_NS = TimeUnit.SECONDS.toNanos(5);
   private static final long LOOK_NS = TimeUnit.MILLISECONDS.toNanos(50);
-  private static final long FIRST_PRUNE_NS = TimeUnit.HOURS.toNanos(1);
-  private static final long PRUNE_NS = TimeUnit.DAYS.toNanos(1);
-  /**
-   * The age at which rows may be pruned. They are kept this long because a cluster that is restored from a backup asks
-   * about old reservations again.
-   */
-  private static final long KEPT_MS = TimeUnit.DAYS.toMillis(90);
-  private static final int PAGE = 1_000;
-  /**
-   * The capacity of the settler's queue. A number that does not fit goes into doubt when it expires, and a later round
-   * settles it.
-   */
-  private static final int HANDED_MAX = 10_000;
-  /**
-   * The most failed attempts in one round for the numbers of one holder. Its other numbers then wait for the next
-   * round, as they do after one slow attempt.
-   */
-  private static final int OPEN_OF_HOLDER_MAX = 50;
   /** The owner name under which the cluster's lists show the settler. */
   private static final String OWNER = "settler";
 
@@ -99,7 +62,7 @@ final class Settler {
   private final NumberTable table;
   private final TableCheck check;
   private final Consumer<Exception> onError;
-  private final BlockingQueue<Attempt> handed = new LinkedBlockingQueue<>(HANDED_MAX);
+  private final BlockingQueue<Attempt> handed = new LinkedBlockingQueue<>(Tuning.QUEUE_MAX);
   /** The reported commits that are being collected for one common read. */
   private final Queue<BoundReservation> gathered = new ConcurrentLinkedQueue<>();
   private final AtomicBoolean isGathering = new AtomicBoolean();
@@ -127,7 +90,7 @@ final class Settler {
   private volatile boolean isStopped;
 
   // Only the settler's thread uses the fields below.
-  private long pruneAtNs = System.nanoTime() + FIRST_PRUNE_NS;
+  private long pruneAtNs = System.nanoTime() + Tuning.FIRST_PRUNE_NS;
   /** For the id of each number in doubt, the value of `attempts` when it was last tried. */
   private Map<Long, Long> triedAt = new HashMap<>();
   private long attempts;
@@ -155,7 +118,7 @@ final class Settler {
     askedRounds.add(round);
     wake();
     try {
-      Wait.UNINTERRUPTIBLE.atMost(ROUND_NS).on(round);
+      Wait.UNINTERRUPTIBLE.atMost(Tuning.ROUND_NS).on(round);
     } catch (TimeoutException | ExecutionException | InterruptedException error) {
       // The first round is slow or has failed. The settler continues in the background.
     }
@@ -187,7 +150,7 @@ final class Settler {
     if (!isRunning() || !exitHook.add() || !number.commit.isCredible()) {
       lookNow();
     } else if (isGathering.compareAndSet(false, true)) {
-      CompletableFuture.delayedExecutor(GATHER_NS, TimeUnit.NANOSECONDS, Threads::runListener).execute(() -> {
+      CompletableFuture.delayedExecutor(Tuning.GATHER_NS, TimeUnit.NANOSECONDS, Threads::runListener).execute(() -> {
         isGathering.set(false);
         lookNow();
       });
@@ -210,8 +173,8 @@ final class Settler {
    */
   private void watchCommits() {
     if (!isWatching.compareAndSet(false, true)) return;
-    CompletableFuture.delayedExecutor(STEP_NS, TimeUnit.NANOSECONDS, Threads::runListener).execute(() -> {
-      if (isStalled(CALLER_NS)) ReportedCommit.openOf(this).forEach(ReportedCommit::reportUnproven);
+    CompletableFuture.delayedExecutor(Tuning.STALL_NS, TimeUnit.NANOSECONDS, Threads::runListener).execute(() -> {
+      if (isStalled(Tuning.SETTLE_WAIT_NS)) ReportedCommit.openOf(this).forEach(ReportedCommit::reportUnproven);
       isWatching.set(false);
       if (!ReportedCommit.openOf(this).isEmpty()) watchCommits();
     });
@@ -239,20 +202,20 @@ final class Settler {
   /** Waits for a result of {@link #settleLater}, but only while the settler's thread makes progress. */
   void await(BoundReservation number, CompletableFuture<Void> done) {
     lookNow();
-    awaitUnless(done, () -> isStalled(number.commit != null && number.commit.isCredible() && !hasConnection ? LEASE_NS : STEP_NS));
+    awaitUnless(done, () -> isStalled(number.commit != null && number.commit.isCredible() && !hasConnection ? Tuning.LEASE_NS : Tuning.STALL_NS));
   }
 
   /**
    * Counts a rollback of this number. Returns true if it was rolled back so often that draws should not wait for it.
    */
   boolean keepsFailing(BoundReservation number) {
-    if (suspicious.size() >= HANDED_MAX) suspicious.clear();
-    return suspicious.merge(number.row.get("counter") + " " + number.row.get("value"), 1, Integer::sum) >= SUSPICIOUS_MAX;
+    if (suspicious.size() >= Tuning.QUEUE_MAX) suspicious.clear();
+    return suspicious.merge(number.row.get("counter") + " " + number.row.get("value"), 1, Integer::sum) >= Tuning.SUSPICIOUS_MAX;
   }
 
   /** Makes the draws of the number's counter wait for `done`, so that the next document gets the number. */
   void noteReturn(BoundReservation number, CompletableFuture<Void> done) {
-    CompletableFuture<Void> limited = done.copy().completeOnTimeout(null, RETURN_NS, TimeUnit.NANOSECONDS);
+    CompletableFuture<Void> limited = done.copy().completeOnTimeout(null, Tuning.DRAW_WAIT_NS, TimeUnit.NANOSECONDS);
     returning.put(number, limited);
     limited.thenRun(() -> returning.remove(number, limited));
   }
@@ -263,12 +226,12 @@ final class Settler {
     CompletableFuture<?>[] own =
         returning.entrySet().stream().filter(one -> one.getKey().isOf(sequence)).map(Map.Entry::getValue).toArray(CompletableFuture<?>[]::new);
     // Stop waiting if the settler gets no connection, because the caller itself may hold the pool's last one.
-    awaitUnless(CompletableFuture.allOf(own), () -> !hasConnection && isStalled(LEASE_NS));
+    awaitUnless(CompletableFuture.allOf(own), () -> !hasConnection && isStalled(Tuning.LEASE_NS));
   }
 
   private static void awaitUnless(CompletableFuture<Void> done, BooleanSupplier isInVain) {
     long startedNs = System.nanoTime();
-    while (!done.isDone() && System.nanoTime() - startedNs < CALLER_NS) {
+    while (!done.isDone() && System.nanoTime() - startedNs < Tuning.SETTLE_WAIT_NS) {
       try {
         Wait.UNINTERRUPTIBLE.atMost(LOOK_NS).on(done);
       } catch (TimeoutException | ExecutionException | InterruptedException error) {
@@ -359,7 +322,7 @@ final class Settler {
         work(new ArrayDeque<>());
         if (!askedRounds.isEmpty() || (isRunning() && System.nanoTime() - roundAtNs >= 0)) {
           answerRound();
-          roundAtNs = System.nanoTime() + ROUND_NS;
+          roundAtNs = System.nanoTime() + Tuning.ROUND_NS;
         }
         if (isRunning()) wakeUps.tryAcquire(roundAtNs - System.nanoTime(), TimeUnit.NANOSECONDS);
       } while (isRunning());
@@ -394,7 +357,7 @@ final class Settler {
    */
   private int round() {
     List<Attempt> doubts = new ArrayList<>();
-    Map<String, Object> asked = new HashMap<>(Map.of("database", table.id, "limit", PAGE));
+    Map<String, Object> asked = new HashMap<>(Map.of("database", table.id, "limit", Tuning.PAGE_MAX));
     List<BoundReservation> unproven = new ArrayList<>();
     Map<String, Object> page;
     do {
@@ -417,7 +380,7 @@ final class Settler {
     if (!unproven.isEmpty() && !isStopped) confirmUnproven(unproven);
     if (isCheckDue && !isStopped) withConnection(this::checkTable, this::reportFailure);
     Long settledBeforeMs = (Long) page.get("settledBeforeMs");
-    if (settledBeforeMs != null && System.nanoTime() - pruneAtNs >= 0) prune(settledBeforeMs - KEPT_MS);
+    if (settledBeforeMs != null && System.nanoTime() - pruneAtNs >= 0) prune(settledBeforeMs - Tuning.ROW_RETENTION_MS);
     return (int) doubts.stream().filter(doubt -> doubt.number.outcome == null).count();
   }
 
@@ -455,7 +418,7 @@ final class Settler {
         numbers.add(number);
         boolean isOwn = number.isUncommitted() || number.commit != null;
         if (attempt.isMissing) unanswered.remove(number);
-        else if (number.outcome == null && isOwn && unanswered.size() < HANDED_MAX) unanswered.add(number);
+        else if (number.outcome == null && isOwn && unanswered.size() < Tuning.QUEUE_MAX) unanswered.add(number);
       }
       report(numbers, missing == null ? List.of() : missing);
       for (Attempt attempt : batch) {
@@ -505,7 +468,7 @@ final class Settler {
    */
   private void decidePresent(Statements sql, List<Attempt> batch) {
     List<BoundReservation> commits = new ArrayList<>();
-    handed.stream().limit(BoundReservation.BLOCK_MAX).map(attempt -> attempt.number)
+    handed.stream().limit(Tuning.NUMBERS_PER_REQUEST_MAX).map(attempt -> attempt.number)
         .filter(number -> number.commit != null && number.outcome == null).forEach(commits::add);
     try {
       table.notePresent(sql, commits);
@@ -526,7 +489,7 @@ final class Settler {
 
   private List<Attempt> decideBatch(Statements sql, Deque<Attempt> doubts, List<Attempt> batch) {
     long startedNs = System.nanoTime();
-    for (boolean isCallersTurn = true; System.nanoTime() - startedNs < BATCH_NS; isCallersTurn = !isCallersTurn) {
+    for (boolean isCallersTurn = true; System.nanoTime() - startedNs < Tuning.BATCH_NS; isCallersTurn = !isCallersTurn) {
       // Alternate between the callers' numbers and the numbers in doubt, so that neither kind starves.
       Attempt next = doubts.isEmpty() || (isCallersTurn && !handed.isEmpty()) ? handed.poll() : doubts.poll();
       if (next == null) return batch;
@@ -539,7 +502,7 @@ final class Settler {
 
   private void decide(Statements sql, Attempt attempt, List<Attempt> batch) {
     if (attempt.holder != null) {
-      if (openOfHolder.getOrDefault(attempt.holder, 0) >= OPEN_OF_HOLDER_MAX) return;
+      if (openOfHolder.getOrDefault(attempt.holder, 0) >= Tuning.BLOCKED_MAX) return;
       triedAt.put(attempt.number.id, ++attempts);
     }
     batch.add(attempt);
@@ -553,14 +516,14 @@ final class Settler {
       else if (attempt.number.commit != null) attempt.number.commit.isRowMissing = true;
     } catch (SQLException | RuntimeException error) {
       attempt.number.noteFailure(error, table.dialect);
-      boolean wasLong = System.nanoTime() - startedNs >= STEP_NS;
-      if (attempt.holder != null) openOfHolder.merge(attempt.holder, wasLong ? OPEN_OF_HOLDER_MAX : 1, Integer::sum);
+      boolean wasLong = System.nanoTime() - startedNs >= Tuning.STALL_NS;
+      if (attempt.holder != null) openOfHolder.merge(attempt.holder, wasLong ? Tuning.BLOCKED_MAX : 1, Integer::sum);
       log(error);
     }
   }
 
   void prune(long beforeMs) {
-    pruneAtNs = System.nanoTime() + PRUNE_NS;
+    pruneAtNs = System.nanoTime() + Tuning.PRUNE_NS;
     List<List<String>> counters =
         withConnection(sql -> sql.within(NumberTable.STATEMENT_TIMEOUT_S).select("listCounters", Map.of("reservedMs", beforeMs)));
     if (counters == null) return;

@@ -19,11 +19,6 @@ import java.util.function.Consumer;
 final class TableCheck {
   /** How long a check waits for each answer of the cluster. */
   private static final Wait ANSWER = Wait.UNINTERRUPTIBLE.atMost(TimeUnit.SECONDS.toNanos(2));
-  /** The most counters whose largest committed numbers one request reports. */
-  private static final int COMMITTED_MAX = 250;
-  /** The shortest interval between two reports of a failed check. */
-  private static final long FAILURE_NS = TimeUnit.SECONDS.toNanos(10);
-  private static final int TEXT_BYTES_MAX = 200;
   /** The row with the database's id. A check that writes no mark row looks for this row instead. */
   private static final Map<String, Object> ID_ROW = Map.of("counter", "#database", "mark", "#");
 
@@ -35,7 +30,7 @@ final class TableCheck {
   private final Caller session;
   private final DatabaseServer.Timeline timeline = new DatabaseServer.Timeline();
   private volatile boolean hasPassed;
-  private volatile long failedNs = System.nanoTime() - FAILURE_NS;
+  private volatile long failedNs = System.nanoTime() - Tuning.FAILURE_REPORT_NS;
   /** The time of the cluster's last restore for which this client has already sent its committed numbers, or null. */
   private volatile Object restoredMs;
 
@@ -68,7 +63,7 @@ final class TableCheck {
 
   /** Reports a failed check to the cluster, so that `tranca doctor` can name the error. */
   void reportFailure(long database, Exception error) {
-    if (System.nanoTime() - failedNs < FAILURE_NS) return;
+    if (System.nanoTime() - failedNs < Tuning.FAILURE_REPORT_NS) return;
     failedNs = System.nanoTime();
     tell(Map.of("database", database, "failure", cut(DriverErrors.summaryOf(error))));
   }
@@ -121,8 +116,8 @@ final class TableCheck {
   private void sendCommitted(long database) {
     List<Map<String, String>> all = new ArrayList<>();
     CommittedNumbers.OF_PROCESS.of(database).forEach((counter, value) -> all.add(Map.of("counter", counter, "value", value)));
-    for (int at = 0; at < all.size(); at += COMMITTED_MAX) {
-      ask("sequence.checkTable", Map.of("database", database, "committed", all.subList(at, Math.min(all.size(), at + COMMITTED_MAX))));
+    for (int at = 0; at < all.size(); at += Tuning.COMMITTED_MAX) {
+      ask("sequence.checkTable", Map.of("database", database, "committed", all.subList(at, Math.min(all.size(), at + Tuning.COMMITTED_MAX))));
     }
   }
 
@@ -162,7 +157,7 @@ final class TableCheck {
 
   private static String cut(String text) {
     CharBuffer characters = CharBuffer.wrap(text);
-    StandardCharsets.UTF_8.newEncoder().encode(characters, ByteBuffer.allocate(TEXT_BYTES_MAX), true);
+    StandardCharsets.UTF_8.newEncoder().encode(characters, ByteBuffer.allocate(Tuning.FAILURE_TEXT_BYTES_MAX), true);
     return text.substring(0, characters.position());
   }
 
