@@ -7,7 +7,7 @@ import { foreground, home } from './prepare.mjs'
 
 /** These files are older than the checks, and have no type annotations. The list only gets shorter. */
 const unchecked = [
-  /^packages\/testing\/drills\/src\/(address\/(observer|standing_client)|network\/delay)\.py$/,
+  /^packages\/testing\/testbed\/src\/(address\/(observer|standing_client)|network\/delay)\.py$/,
   /^packages\/client-python\/test\/(driver|unit_test)\.py$/,
   /^packages\/client-python\/tranca\/_(_init__|contract|line|msgpack|schema|search|session|undo)\.py$/,
   /^packages\/client-python\/tranca\/(client|cores|errors|owner|watch)\.py$/,

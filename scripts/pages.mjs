@@ -2,7 +2,7 @@
 // other hosts. `npm run build` and `npm start` call it after the compiler.
 
 import { execFileSync } from 'node:child_process'
-import { cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { build } from 'esbuild'
@@ -41,18 +41,22 @@ async function buildPagesOf(name, others) {
   const out = join(root, 'dist', 'pages')
   const from = join(root, 'src', 'static')
   const scripts = Object.entries({ main: 'pages/main.js', ...others })
-  mkdirSync(out, { recursive: true })
-  await build({
+  // The names of shared scripts change with their content, so old ones would stay.
+  rmSync(out, { recursive: true, force: true })
+  const { metafile } = await build({
     ...common,
     ...(await forOlderBrowsers()),
+    metafile: true,
     entryPoints: {
       ...Object.fromEntries(scripts.map(([script, file]) => [script, join(root, 'dist', 'src', file)])),
       look: join(from, 'look.css'),
     },
     outdir: out,
     format: 'esm',
+    // The detector of encodings is large, so a page downloads it only for a table with accents.
+    splitting: true,
   })
-  await refuseUnsupported(scripts.map(([script]) => join(out, `${script}.js`)))
+  await refuseUnsupported(Object.keys(metafile.outputs).filter((file) => file.endsWith('.js')))
   cpSync(join(from, 'icon.svg'), join(out, 'icon.svg'))
   writePage(out, name, 'main')
 }

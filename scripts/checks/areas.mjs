@@ -88,5 +88,6 @@ export const areas = {
   idle: packages('node/src/duties distribution/test/idle'),
   package: [...installation, ...packages('distribution/test/package'), 'docs/first-hour.md', dependencies],
   tenants: [...packages('ledger/src/capacity ledger/src/job'), 'bench'],
+  'bench-guide': ['bench', ...otherClients],
   bench: ['bench'],
 }

@@ -430,6 +430,12 @@ const ofReleases = [
   { name: 'idle', full: drill('idle'), ...installedPackage },
   { name: 'package', full: 'npm run -s test:package', alone: true, needs: ['package', 'windows'] },
   { name: 'tenants', full: 'npm run -s bench -- --tenants --quick', alone: true },
+  {
+    name: 'bench-guide',
+    full: 'npm run -s bench -- --guide --quick',
+    alone: true,
+    needs: ['erp-table', 'conda:frameworks', 'conda:dotnet'],
+  },
   { name: 'bench', full: 'npm run -s bench -- --quick', alone: true },
 ]
 

@@ -289,7 +289,7 @@ async function enroll(context: Context, options: Places & { config?: string }): 
   if (config === undefined) throw complaint('noMemberConfig')
   const { parseConfig } = await import('@tranca/node')
   const { parseDocument } = await import('../yaml-document.ts')
-  const text = readText(config, { comments: true })
+  const text = readText(config)
   parseConfig(text, config)
   const { entry, present } = await entryFor(options, config)
   const { serial = 'TPM' } = entry

@@ -156,7 +156,7 @@ async function change(
   const before = loadConfig(file)
   const connection = join(dirname(file), 'connection.json')
   const files = [file, ...(existsSync(connection) ? [connection] : [])].map((path) => {
-    return { path, ...rewriteAddresses(readText(path, { comments: true }), newHost) }
+    return { path, ...rewriteAddresses(readText(path), newHost) }
   })
   if (files.every(({ replacements }) => replacements.length === 0)) {
     throw new CliError('addressesStay', `${file}: nothing to change`, { file })

@@ -69,7 +69,7 @@ export async function readClusterSettings(
   const authority = authorityOf(folder)
   if (authority === undefined)
     throw usage(texts.get('say.needsAuthority', { folder: memberFiles(folder).certs }))
-  const document = parseDocument(readText(file, { comments: true }))
+  const document = parseDocument(readText(file))
   const files = alarmFiles(join(folder, ALARM_FILE))
   for (const [name, { field }] of Object.entries(nodeFiles)) {
     const path = document.getIn(field)
@@ -89,7 +89,7 @@ export async function readClusterSettings(
 
 function alarmFiles(file: string): Record<string, string> {
   if (!existsSync(file)) return {}
-  const text = readText(file, { comments: true })
+  const text = readText(file)
   const document = parseDocument(text)
   const ca = document.get('ca')
   if (typeof ca !== 'string') return { [ALARM_FILE]: text }

@@ -37,7 +37,7 @@ export async function ownRetirement(context: Context, facts: Facts): Promise<Fin
 function installedMember({ addresses, io }: Context): OwnMember | undefined {
   if (installedConnection(io.env)?.addresses.join() !== addresses.join()) return undefined
   try {
-    const { cluster, generation, id } = parse(readText(installedConfigFile(io.env), { comments: true }))
+    const { cluster, generation, id } = parse(readText(installedConfigFile(io.env)))
     return { cluster, generation, id }
   } catch {
     // An administrator's workstation has a connection.json, but no node.yml.

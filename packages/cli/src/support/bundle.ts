@@ -58,7 +58,7 @@ export async function partsOfMachine(config: string): Promise<Parts> {
   }
   return {
     'machine.json': JSON.stringify(machine, null, 1),
-    'node.yml': await orWhy(() => concealCommand(readText(config, { comments: true }))),
+    'node.yml': await orWhy(() => concealCommand(readText(config))),
     'log.txt': await orWhy(async () => {
       if (process.platform !== 'win32')
         return (await run('journalctl', journal, { maxBuffer: LOG_BYTES_MAX })).stdout

@@ -232,7 +232,11 @@ t.test('histories are compared by what they hold, not by their terms alone', (t)
     ['another entry at an equal term', source('fork', 12, [5, 6, 9]), /differ at index 12/],
     ['another entry, known to be committed by one only', source('tail', 11, [5, 6, 9, 10]), 'tail'],
     ['another term', source('old', 12, [5, 6, 7], 10, 2), /differ at index 10/],
-    ['a trial under the same name', { ...source('trial', 31, [20, 21], 30), incarnation: '9-ab' }, /only a trial/],
+    [
+      'a trial under the same name',
+      { ...source('trial', 31, [20, 21], 30), incarnation: '9-ab' },
+      /only a trial/,
+    ],
     ['a test system', { ...source('test', 31, [20, 21], 30), cluster: 'rehearsal' }, /the ERP used last/],
     ['logs that do not overlap', source('far', 31, [20, 21], 30), 'far'],
   ]

@@ -176,7 +176,7 @@ async function add(context: Context, options: InitOptions, folders: Folders): Pr
   const authority = tls && (await openAuthority(folders.certificates))
   authority?.mustPermit(certifiedHosts(machine))
   const isToList = hasData(config.data) && listed.length === config.members.length
-  const own = isToList ? withMember(readText(file, { comments: true }), config, member) : undefined
+  const own = isToList ? withMember(readText(file), config, member) : undefined
   if (own !== undefined) parseConfig(own, file)
   const addresses = [...new Set([...before, client])]
   await progress.begin(identity, id)

@@ -119,7 +119,7 @@ async function membersWith(
     else members.push(memberAt({ id: Math.max(...members.map(({ id }) => id)) + 1, name, host }))
   }
   const file = join(folder, 'node.yml')
-  const document = parseDocument(readText(file, { comments: true }))
+  const document = parseDocument(readText(file))
   // Validate the new list before the cluster is changed. This refuses two members at one address.
   setMembers(document, members)
   await parseUnwritten(document.toString(), file)

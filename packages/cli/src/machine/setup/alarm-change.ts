@@ -64,9 +64,7 @@ export async function planAlarms(
 ): Promise<AlarmChange> {
   const file = join(folder, ALARM_FILE)
   const isNew = !existsSync(file)
-  const before = isNew
-    ? (await alarmFilesOf(context, options))?.[ALARM_FILE]
-    : readText(file, { comments: true })
+  const before = isNew ? (await alarmFilesOf(context, options))?.[ALARM_FILE] : readText(file)
   if (before === undefined) return { settings: {}, applied: [], undecided: [], files: {} }
   const current = isNew ? undefined : readSettings(file)
   const inForce = valuesInForce(current ?? {}, options.webhook)

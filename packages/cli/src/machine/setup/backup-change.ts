@@ -16,7 +16,7 @@ import { reloadMember } from '../service.ts'
 export async function planBackupCommand(folder: string, { backupCommand }: SetupOptions) {
   if (backupCommand === undefined) return undefined
   const file = join(folder, 'node.yml')
-  const document = parseDocument(readText(file, { comments: true }))
+  const document = parseDocument(readText(file))
   if (document.errors.length > 0 || document.getIn(['backup', 'command']) === backupCommand) return undefined
   document.setIn(['backup', 'command'], backupCommand)
   const text = document.toString({ lineWidth: 0 })

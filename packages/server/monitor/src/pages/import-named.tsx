@@ -1,3 +1,4 @@
+import { TABLE_LIMITS } from '@tranca/tool/saved-text'
 import { AreaField, Dialog, Notice, toast } from '@tranca/web'
 import { useMemo, useState } from 'preact/hooks'
 import type { Imported } from '../server/import-named.ts'
@@ -55,7 +56,8 @@ export function ImportDialog({ onClose }: { onClose: () => void }) {
           accept=".csv,.txt,text/csv,text/plain"
           onChange={(event) => {
             const [file] = event.currentTarget.files ?? []
-            if (file !== undefined) void chosenText(file, format.language).then((read) => setText(read ?? ''))
+            if (file !== undefined)
+              void chosenText(file, format.language, TABLE_LIMITS).then((read) => setText(read ?? ''))
           }}
         />
       </label>

@@ -15,7 +15,8 @@ const en = {
   memberAlive:
     'a process answers at {addresses}: stop all members before a restore. If the process is not a member, use --ignore',
   noSource: 'no backup and no directory was given',
-  otherIncarnations: '{one} is of {first}, {other} of {second}: give only the files of the cluster that the ERP used last. Each restore begins an incarnation with a larger number, even if it was only a trial',
+  otherIncarnations:
+    '{one} is of {first}, {other} of {second}: give only the files of the cluster that the ERP used last. Each restore begins an incarnation with a larger number, even if it was only a trial',
   twoHistories:
     '{one} and {other} have two histories: they differ at index {fork}, although both know that this entry is committed. Give only the one that matches the data of the ERP',
   noData: '{path}: the directory has no data, because it never belonged to a cluster',
@@ -35,7 +36,8 @@ const ptBr = {
   memberAlive:
     'um processo responde em {addresses}: pare todos os membros antes de restaurar. Se ele não é um membro, use --ignore',
   noSource: 'não foi informado nenhum backup nem diretório',
-  otherIncarnations: '{one} é de {first}, e {other} é de {second}: informe só os arquivos do cluster que o ERP usou por último. Cada restauração começa uma encarnação com número maior, mesmo que tenha sido só um teste',
+  otherIncarnations:
+    '{one} é de {first}, e {other} é de {second}: informe só os arquivos do cluster que o ERP usou por último. Cada restauração começa uma encarnação com número maior, mesmo que tenha sido só um teste',
   twoHistories:
     '{one} e {other} têm duas histórias: são diferentes no índice {fork}, embora os dois saibam que essa entrada foi confirmada. Informe só o que bate com os dados do ERP',
   noData: '{path}: o diretório não tem dados, porque nunca pertenceu a um cluster',

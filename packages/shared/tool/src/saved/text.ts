@@ -17,7 +17,6 @@ export interface TextOptions {
   readonly linesMax?: number
   /** True if the file is a table, which may also be in Windows-1252. */
   readonly isTable?: boolean
-  readonly comments?: boolean
 }
 
 /**

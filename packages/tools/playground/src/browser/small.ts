@@ -54,8 +54,6 @@ export function isDeepStrictEqual(a: unknown, b: unknown): boolean {
   return JSON.stringify(a) === JSON.stringify(b)
 }
 
-export const debuglog = () => (): void => undefined
-
 /** node:assert */
 function mustBe(isTrue: unknown, message: string | Error = 'something that must be true is not'): void {
   if (!isTrue) throw typeof message === 'string' ? new Error(message) : message
