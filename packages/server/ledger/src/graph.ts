@@ -7,10 +7,10 @@ import { nameOf } from './names.ts'
 import type { Row, RowKey } from './rows.ts'
 import type { StoredAnswer } from './session/answer.ts'
 import type { OwnerLease } from './session/owner-lease.ts'
-import type { Claim, Waiter } from './wait/waiter.ts'
+import type { Claim, Waiter } from './waiter.ts'
 
 // This file has the classes that record which owner holds which resource. Each held item (a `Holding`) and
-// each waiting request (a `Waiter`, in `wait/waiter.ts`) is in a linked list of its owner, sorted by a replicated order
+// each waiting request (a `Waiter`, in `waiter.ts`) is in a linked list of its owner, sorted by a replicated order
 // number. So the cost of releasing an owner or a session depends only on what it holds, and every member releases in the
 // same order.
 

@@ -37,8 +37,8 @@ import { State } from './state.ts'
 import { rowsOf } from './tables.ts'
 import type { Timed } from './timers.ts'
 import type { CycleCheck } from './wait/hinted-cycles.ts'
-import type { Waiter } from './wait/waiter.ts'
 import { isBusyRefusal } from './wait/waiters.ts'
+import type { Waiter } from './waiter.ts'
 
 const {
   'session.open': open,

@@ -7,8 +7,8 @@ import type { Owner, Session } from '../graph.ts'
 import { limitTable } from '../limits.ts'
 import { type Refusal, type Result, refuse } from '../result.ts'
 import type { ClaimsRow } from '../wait/claims.ts'
-import { Waiter, type WaiterFields } from '../wait/waiter.ts'
 import type { Waiters } from '../wait/waiters.ts'
+import { Waiter, type WaiterFields } from '../waiter.ts'
 
 /**
  * The longest time that a command of an HTTP caller waits for a background job. It is below the 10 s after which the

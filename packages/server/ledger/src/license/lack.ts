@@ -1,5 +1,5 @@
 import type { Owner } from '../graph.ts'
-import type { Lack } from '../wait/waiter.ts'
+import type { Lack } from '../waiter.ts'
 import type { LicenseRequest } from './asked.ts'
 import type { Licenses } from './licenses.ts'
 import { ownSeat } from './own-seat.ts'

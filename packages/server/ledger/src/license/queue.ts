@@ -1,4 +1,4 @@
-import type { Waiter } from '../wait/waiter.ts'
+import type { Waiter } from '../waiter.ts'
 import { blockingRuleOf, isStillBlocked, judge } from './judge.ts'
 import type { PoolQueueEntry, RuleBlock } from './place.ts'
 import type { LicenseWaiter, Pool, PoolQueue } from './pool.ts'

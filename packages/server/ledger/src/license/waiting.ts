@@ -1,4 +1,4 @@
-import type { Waiter } from '../wait/waiter.ts'
+import type { Waiter } from '../waiter.ts'
 import { CheckoutWaiter } from './checkout.ts'
 import { deny } from './explain.ts'
 import { isOutOfReach } from './lack.ts'

@@ -3,7 +3,7 @@ import type { Core } from '../core.ts'
 import type { Owner, Session } from '../graph.ts'
 import { nameKey, nameOf } from '../names.ts'
 import type { State } from '../state.ts'
-import type { Claim, Waiter } from '../wait/waiter.ts'
+import type { Claim, Waiter } from '../waiter.ts'
 import { Lock, type LockHold } from './lock.ts'
 
 // This file collects facts about locks that one owner holds and others want. It changes no state. The member uses the

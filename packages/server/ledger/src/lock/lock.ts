@@ -2,7 +2,7 @@ import type { Holder, LockMode } from '../contract.ts'
 import { callKinds, type Owner, Resource, ResourceHold } from '../graph.ts'
 import type { RowKey } from '../rows.ts'
 import type { Timed } from '../timers.ts'
-import { Claim, type Waiter } from '../wait/waiter.ts'
+import { Claim, type Waiter } from '../waiter.ts'
 
 /**
  * A lock that is held, waited for, or blocked by a lock-delay (the safety pause after a holder's session expires). Its

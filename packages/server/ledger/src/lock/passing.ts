@@ -1,6 +1,6 @@
 import type { Core } from '../core.ts'
 import type { Owner } from '../graph.ts'
-import type { Waiter } from '../wait/waiter.ts'
+import type { Waiter } from '../waiter.ts'
 import type { Lock } from './lock.ts'
 
 /**

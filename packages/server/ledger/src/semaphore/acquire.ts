@@ -8,7 +8,7 @@ import type { OperationResult, SessionCommand } from '../operation.ts'
 import { type Found, invalid, type Refusal, refuse } from '../result.ts'
 import { refusalHolders } from '../shown.ts'
 import type { ClaimsRow } from '../wait/claims.ts'
-import { Waiter, type WaiterFields } from '../wait/waiter.ts'
+import { Waiter, type WaiterFields } from '../waiter.ts'
 import { PermitClaim, type PermitHold, type Semaphore } from './semaphore.ts'
 import type { Semaphores } from './semaphores.ts'
 

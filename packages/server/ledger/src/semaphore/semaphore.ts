@@ -1,7 +1,7 @@
 import type { Holder, LockMode } from '../contract.ts'
 import { type Owner, Resource, ResourceHold } from '../graph.ts'
 import type { RowKey } from '../rows.ts'
-import { Claim, type Waiter } from '../wait/waiter.ts'
+import { Claim, type Waiter } from '../waiter.ts'
 
 /**
  * A semaphore, stored as the row `m/<namespace>\0<name>`. Unless `semaphore.set` has defined it, it exists only while

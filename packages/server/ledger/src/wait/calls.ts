@@ -1,7 +1,7 @@
 import { rowBytes } from '../capacity/namespace.ts'
 import { type Resource, type ResourceHold, waitersOf } from '../graph.ts'
+import type { Waiter } from '../waiter.ts'
 import type { KeepRule } from './keeps.ts'
-import type { Waiter } from './waiter.ts'
 
 type WaitersByToken = Map<number, Set<Waiter>>
 

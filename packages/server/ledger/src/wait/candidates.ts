@@ -1,4 +1,4 @@
-import type { Waiter } from './waiter.ts'
+import type { Waiter } from '../waiter.ts'
 
 /**
  * A priority queue of the waiting requests that must be checked for a grant, oldest first and without duplicates. It

@@ -1,5 +1,5 @@
 import type { ResourceHold } from '../graph.ts'
-import type { Waiter } from './waiter.ts'
+import type { Waiter } from '../waiter.ts'
 
 /**
  * One owner in a deadlock cycle, with the name of the resource (for licenses, also the product) for which it waits on

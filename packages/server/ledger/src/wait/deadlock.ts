@@ -1,12 +1,12 @@
 import { type Owner, ResourceHold, waitersOf } from '../graph.ts'
 import { nameOf } from '../names.ts'
+import type { Claim, Waiter } from '../waiter.ts'
 import type { Calls } from './calls.ts'
 import { type Cycle, type CycleMember, cycleOf } from './cycle.ts'
 import { mayWaitForItself } from './dependents.ts'
 import { type KeepRule, knownKeeps } from './keeps.ts'
 import { KnotSearch } from './knot.ts'
 import type { AheadRule } from './shortcuts.ts'
-import type { Claim, Waiter } from './waiter.ts'
 
 const SHORT_SEARCH_STEPS = 16
 

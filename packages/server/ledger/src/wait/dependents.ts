@@ -1,6 +1,6 @@
 import { type Holding, ResourceHold } from '../graph.ts'
+import type { Waiter } from '../waiter.ts'
 import type { Calls } from './calls.ts'
-import type { Waiter } from './waiter.ts'
 
 /**
  * Returns false if a lock request is certainly in no cycle. It follows the waits backwards, from the request to all that

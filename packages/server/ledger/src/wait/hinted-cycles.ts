@@ -2,10 +2,10 @@ import type { Core } from '../core.ts'
 import { type Owner, waitersOf } from '../graph.ts'
 import { CALL_LOCKS_LEVEL } from '../levels.ts'
 import type { Timed } from '../timers.ts'
+import type { Waiter } from '../waiter.ts'
 import { type Cycle, passesOf, victimOf } from './cycle.ts'
 import { hintedKeeps, type KeepRule } from './keeps.ts'
 import type { Resolver } from './resolver.ts'
-import type { Waiter } from './waiter.ts'
 
 /** The time for which a cycle that rests on a hint must last before a request is refused for it. */
 const HINTED_CYCLE_MS = 5_000

@@ -1,5 +1,5 @@
 import type { Owner, ResourceHold } from '../graph.ts'
-import type { Waiter } from './waiter.ts'
+import type { Waiter } from '../waiter.ts'
 
 // A waiting request *keeps* a hold if that hold cannot be released until the request ends. A deadlock is a cycle of
 // requests in which each waits for a hold that the next one keeps. The cluster knows some of these links for certain.

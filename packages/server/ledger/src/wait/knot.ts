@@ -1,9 +1,9 @@
 import { type Owner, type ResourceHold, waitersOf } from '../graph.ts'
 import { nameOf } from '../names.ts'
+import type { Claim, Waiter } from '../waiter.ts'
 import type { Calls } from './calls.ts'
 import { type Cycle, type CycleMember, cycleOf } from './cycle.ts'
 import { type KeepRule, knownKeeps } from './keeps.ts'
-import type { Claim, Waiter } from './waiter.ts'
 
 /**
  * Searches for a deadlock in which some requests wait for a license unit, which any of several owners could release.

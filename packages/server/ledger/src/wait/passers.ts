@@ -1,5 +1,5 @@
 import type { Resource } from '../graph.ts'
-import type { Waiter } from './waiter.ts'
+import type { Waiter } from '../waiter.ts'
 
 // A request may overtake a lock's queue if the order of that queue would cause a deadlock. This applies to a request in
 // a cycle that blocks others, and itself waits only because of its place in the queue. From then on, it waits only for

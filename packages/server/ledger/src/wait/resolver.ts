@@ -1,12 +1,12 @@
 import type { Owner } from '../graph.ts'
 import type { Refusal } from '../result.ts'
+import type { Waiter } from '../waiter.ts'
 import type { Calls } from './calls.ts'
 import { type Cycle, oldestPassedIn, passesOf } from './cycle.ts'
 import { DeadlockSearch } from './deadlock.ts'
 import { type KeepRule, knownKeeps } from './keeps.ts'
 import { withEarlierOwnWaiters } from './passers.ts'
 import { QueueShortcuts } from './shortcuts.ts'
-import type { Waiter } from './waiter.ts'
 
 /** What a `Resolver` needs from the queues. */
 interface Queues {

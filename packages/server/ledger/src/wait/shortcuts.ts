@@ -1,4 +1,4 @@
-import type { Claim, Waiter } from './waiter.ts'
+import type { Claim, Waiter } from '../waiter.ts'
 
 /**
  * A function that takes a waiting request's place in a queue (a claim), and yields the earlier places that a deadlock

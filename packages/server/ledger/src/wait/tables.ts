@@ -6,9 +6,9 @@ import { count, flag, list, ms, optional, rowOf, type TypeOf, text, tuple, whole
 import { PermitWaiter } from '../semaphore/acquire.ts'
 import type { State } from '../state.ts'
 import { byKey, type Table } from '../table.ts'
+import type { Waiter } from '../waiter.ts'
 import { oneClaim } from './claims.ts'
 import { CycleCheck } from './hinted-cycles.ts'
-import type { Waiter } from './waiter.ts'
 
 const shape = rowOf({
   session: count,

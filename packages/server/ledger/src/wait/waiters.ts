@@ -6,13 +6,13 @@ import { type Refusal, type Result, refuse } from '../result.ts'
 import { StoredAnswer } from '../session/answer.ts'
 import { keepAnswer } from '../session/kept-answers.ts'
 import { resultToStore } from '../stored-result.ts'
+import type { Waiter, WaitQueue } from '../waiter.ts'
 import { Calls } from './calls.ts'
 import { Candidates } from './candidates.ts'
 import { HintedCycles } from './hinted-cycles.ts'
 import { Guesses } from './older-libraries/guesses.ts'
 import { Passers } from './passers.ts'
 import { Resolver } from './resolver.ts'
-import type { Waiter, WaitQueue } from './waiter.ts'
 
 /**
  * Returns true for the refusal `namespaceBusy`. If the request has an idempotency key, that refusal must not be stored,

@@ -494,7 +494,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'only-next-ahead',
     bug: 'who waits is taken to wait for the one just ahead alone, also if that one does not wait for its turn',
-    file: `${src}/wait/waiter.ts`,
+    file: `${src}/waiter.ts`,
     find: '      if (claim.queues()) return\n    }',
     replace: '      return\n    }',
     catchers: ['table:ledger/locks'],

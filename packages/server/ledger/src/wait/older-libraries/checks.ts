@@ -1,4 +1,4 @@
-import type { Waiter } from '../waiter.ts'
+import type { Waiter } from '../../waiter.ts'
 import { OVERDUE_MS } from './overdue.ts'
 
 // Some deadlocks can be found only after a delay, so two kinds of waiting lock request are checked periodically:

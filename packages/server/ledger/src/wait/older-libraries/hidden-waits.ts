@@ -1,8 +1,8 @@
 import type { Core } from '../../core.ts'
 import type { ResourceHold } from '../../graph.ts'
 import { nameOf } from '../../names.ts'
+import type { Claim, Waiter } from '../../waiter.ts'
 import type { QueueShortcuts } from '../shortcuts.ts'
-import type { Claim, Waiter } from '../waiter.ts'
 import { hasLasted } from './overdue.ts'
 
 // This file finds wait cycles that the ordinary deadlock search misses. That search follows owners (the users or

@@ -1,6 +1,6 @@
 import { type Owner, ResourceHold } from '../../graph.ts'
+import type { Waiter } from '../../waiter.ts'
 import type { KeepRule } from '../keeps.ts'
-import type { Waiter } from '../waiter.ts'
 
 // After a lock request has waited for `OVERDUE_MS`, the deadlock search assumes that its caller holds more locks than
 // the request lists. Otherwise an incomplete list could hide a deadlock forever. There are two cases.

@@ -1,12 +1,12 @@
-import { rowBytes } from '../capacity/namespace.ts'
-import type { LockMode } from '../contract.ts'
-import type { CallKind, Owner, Resource, ResourceHold } from '../graph.ts'
-import { callKinds } from '../graph.ts'
-import { FEW_LOCKS_MAX } from '../limits.ts'
-import { type Refusal, type Result, refuse } from '../result.ts'
-import type { Row, RowKey } from '../rows.ts'
-import type { Timed } from '../timers.ts'
-import type { ClaimsRow } from './claims.ts'
+import { rowBytes } from './capacity/namespace.ts'
+import type { LockMode } from './contract.ts'
+import type { CallKind, Owner, Resource, ResourceHold } from './graph.ts'
+import { callKinds } from './graph.ts'
+import { FEW_LOCKS_MAX } from './limits.ts'
+import { type Refusal, type Result, refuse } from './result.ts'
+import type { Row, RowKey } from './rows.ts'
+import type { Timed } from './timers.ts'
+import type { ClaimsRow } from './wait/claims.ts'
 
 // A `Resource` is a name that requests can wait for: a lock or a semaphore. A `Waiter` has a `Claim` (a place in the
 // queue) on each resource that it asks for, and is granted when all its claims are free. So a request for resources of
