@@ -56,7 +56,7 @@ export {
   sizeOf,
   without,
 } from './reconcile/ranges.ts'
-export { ClusterReader, type Counter, type Doubt } from './reconcile/read-cluster.ts'
+export { ClusterReader, type Counter, type Doubt, readEach } from './reconcile/read-cluster.ts'
 export { type Database, hasLostCommits, readDatabases } from './reconcile/read-databases.ts'
 export { earlierThan, openSorter } from './reconcile/reconcile.ts'
 export type { Span } from './reconcile/record.ts'

@@ -104,3 +104,13 @@ export interface Outcome extends Compared {
    */
   readonly isListOld: boolean
 }
+
+const COUNTERS_AT_ONCE = 50
+
+/** Calls `read` for each counter, for many at a time, so that thousands of counters do not each wait for a round trip. */
+export async function readEach<T, R>(counters: readonly T[], read: (counter: T) => Promise<R>): Promise<R[]> {
+  const results: R[] = []
+  for (let at = 0; at < counters.length; at += COUNTERS_AT_ONCE)
+    results.push(...(await Promise.all(counters.slice(at, at + COUNTERS_AT_ONCE).map(read))))
+  return results
+}

@@ -8,7 +8,7 @@ import { onDocumentsOf } from './on-documents.ts'
 import { chooseRanges, insideRanges, narrowed, recordRanges } from './partial-list.ts'
 import { hasDocument, positionOf, stateOf } from './pile.ts'
 import { END, without } from './ranges.ts'
-import { ClusterReader, type Counter, type Outcome } from './read-cluster.ts'
+import { ClusterReader, type Counter, type Outcome, readEach } from './read-cluster.ts'
 import { type CounterResult, record, spanCompared } from './record.ts'
 import { attempt, CounterRepair } from './release.ts'
 import { type CounterDocuments, Sorter, scopeKey } from './sorter.ts'
@@ -96,13 +96,12 @@ export async function reconcile(
     graceMs,
     isEarlier: isEarlier(scope),
   })
-  const whole: (CounterDocuments & Outcome)[] = []
-  for (const key of [...sorter.piles.keys()].sort()) {
+  const whole = await readEach([...sorter.piles.keys()].sort(), async (key) => {
     const pile = sorter.piles.get(key)!
     const { scope } = pile
     const elsewhere = (ranges.get(key) ?? []).filter(({ site }) => site !== undefined)
-    whole.push({ ...pile, ...(await reader.compare(scope, pile, elsewhere, rulesOf(scope))) })
-  }
+    return { ...pile, ...(await reader.compare(scope, pile, elsewhere, rulesOf(scope))) }
+  })
   const partial = await chooseRanges(whole, options, { from, to, spec })
   const compared = partial === undefined ? whole : whole.map((one) => narrowed(one, partial.ranges))
   if (compared.some(({ isListOld, faults }) => isListOld && faults.some(({ kind }) => kind === 'lost')))
@@ -170,7 +169,8 @@ export async function openSorter(
   const counters = await reader.counters()
   const ranges = new Map<string, Awaited<ReturnType<ClusterReader['ranges']>>>()
   if (spec.kind === 'gapless' && spec.reset === 'never') {
-    for (const { scope } of counters) ranges.set(scopeKey(scope), await reader.ranges(scope))
+    const all = await readEach(counters, ({ scope }) => reader.ranges(scope))
+    for (const [at, { scope }] of counters.entries()) ranges.set(scopeKey(scope), all[at]!)
   }
   const prefixes = [spec, ...[...ranges.values()].flat(), options].flatMap(({ prefix = '' }) => prefix)
   const sorter = new Sorter(

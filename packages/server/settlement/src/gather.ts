@@ -7,6 +7,7 @@ import {
   earlierThan,
   ReconcileError,
   readDatabases,
+  readEach,
 } from '@tranca/client/internal'
 import { CounterKeys, listCountersOf, partsOf } from './counter-keys.ts'
 import { whenIdle } from './evidence.ts'
@@ -14,8 +15,6 @@ import { findSequence } from './find-sequence.ts'
 import { type CounterName, keyOf, latestOf } from './names.ts'
 import { isRemovedCounter } from './removed.ts'
 import type { CounterFacts, Evidence, Selection, SettlementFacts, SortedDocuments } from './types.ts'
-
-const COUNTERS_AT_ONCE = 50
 
 /**
  * Reads all facts that are needed to plan the correction of a namespace's numbers: the cluster's state, and the reports
@@ -77,9 +76,7 @@ export async function gatherFacts(
       doubts: doubts.get(key) ?? [],
     }
   }
-  const counters: CounterFacts[] = []
-  for (let at = 0; at < wanted.length; at += COUNTERS_AT_ONCE)
-    counters.push(...(await Promise.all(wanted.slice(at, at + COUNTERS_AT_ONCE).map(read))))
+  const counters = await readEach(wanted, read)
   const { rows } = await collect(session, { op: 'sequence.reconciliations', namespace }, 'reconciliations')
   return {
     ...base,
