@@ -58,7 +58,10 @@ const words: Record<keyof typeof table | Row['of'] | Row['beyond'] | 'head', rea
     'números que um cliente pula de uma vez, por padrão',
   ],
   queueLengthMax: ['waiting requests', 'pedidos em espera'],
-  answersPerSessionMax: ['requests under way; over HTTP, commands in a minute', 'pedidos em andamento; por HTTP, comandos em um minuto'],
+  answersPerSessionMax: [
+    'requests under way; over HTTP, commands in a minute',
+    'pedidos em andamento; por HTTP, comandos em um minuto',
+  ],
   locksPerRequestMax: ['locks', 'travas'],
   jobWaitSeconds: ['seconds of waiting for that work', 'segundos de espera por esse trabalho'],
   deadlockStepsMax: ['steps of the search for a deadlock', 'passos da busca por um deadlock'],
