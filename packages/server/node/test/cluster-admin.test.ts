@@ -339,7 +339,10 @@ function keyed(provers: readonly string[]) {
   const proposed: { op: string }[] = []
   const { publicKeyPem, privateKeyPem } = generateKeyPair()
   const { admin } = leader(0, {
-    ledger: { licenseKey: () => ({ body: JSON.stringify(asking) }), hardlocks: { struck: new Set(['9']) } },
+    ledger: {
+      licenses: { licenseKey: () => ({ body: JSON.stringify(asking) }) },
+      hardlocks: { struck: new Set(['9']) },
+    },
     proposeDuty: (duty: { op: string }) => proposed.push(duty),
     hardlocks: {
       mayLead: () => true,

@@ -210,8 +210,7 @@ function witnessIn(
     ledger: () => ({
       incarnation: 'life',
       hardlocks: { ...hardlocks, enrolled: owners },
-      licenseKey: () => ({ serial: 1, body, nowMs: 0 }),
-      emergencyDays: () => [],
+      licenses: { licenseKey: () => ({ serial: 1, body, nowMs: 0 }), emergencyDays: () => [] },
     }),
     logger: pino({ level: 'silent' }),
     metrics: new Metrics({ process: false }),

@@ -19,7 +19,7 @@ t.test('the metric comes from the leader, or from a member that has had none for
     environment: { clock: { nowMs: () => node.nowMs, wallMs: () => 0 } },
     ledger: () => ({
       counts: () => ({ held: 3 }),
-      hasKey: true,
+      licenses: { hasKey: true },
       stops: () => [stop],
       refusedUsers: () => undefined,
       query: () => ({ ok: true, value: sites }),

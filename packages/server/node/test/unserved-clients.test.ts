@@ -41,10 +41,12 @@ t.test('sessions count as cut off if their connections were open, until their cl
   const lost = new LostSessions({
     environment: { clock: { nowMs: () => nowMs } },
     ledger: () => ({
-      liveSessions: () => live,
       counts: () => ({ sessions: live.length }),
-      isProductionSession,
-      hasProductionSessions: live.some(({ session }) => isProductionSession(session)),
+      sessions: {
+        liveSessions: () => live,
+        isProductionSession,
+        hasProductionSessions: live.some(({ session }) => isProductionSession(session)),
+      },
     }),
     replica: () => ({ isServing: true, proposeDuty: (duty: object) => duties.push(duty) }),
   } as never)
