@@ -40,23 +40,17 @@ async function buildPagesOf(name, others) {
   const root = inPackage(home, name)
   const out = join(root, 'dist', 'pages')
   const from = join(root, 'src', 'static')
-  const scripts = Object.entries({ main: 'pages/main.js', ...others })
-  // The names of shared scripts change with their content, so old ones would stay.
+  // The name of a script that is loaded later changes with its content, so old ones would stay.
   rmSync(out, { recursive: true, force: true })
-  const { metafile } = await build({
-    ...common,
-    ...(await forOlderBrowsers()),
-    metafile: true,
-    entryPoints: {
-      ...Object.fromEntries(scripts.map(([script, file]) => [script, join(root, 'dist', 'src', file)])),
-      look: join(from, 'look.css'),
-    },
-    outdir: out,
-    format: 'esm',
-    // The detector of encodings is large, so a page downloads it only for a table with accents.
-    splitting: true,
-  })
-  await refuseUnsupported(Object.keys(metafile.outputs).filter((file) => file.endsWith('.js')))
+  const options = { ...common, ...(await forOlderBrowsers()), outdir: out }
+  await build({ ...options, entryPoints: { look: join(from, 'look.css') } })
+  // Each script has its own build, because a shared part would repeat the polyfills.
+  for (const [script, file] of Object.entries({ main: 'pages/main.js', ...others })) {
+    const entryPoints = { [script]: join(root, 'dist', 'src', file) }
+    // With `splitting`, a page downloads the large detector of encodings only for a table with accents.
+    await build({ ...options, entryPoints, format: 'esm', splitting: true })
+    await refuseUnsupported([join(out, `${script}.js`)])
+  }
   cpSync(join(from, 'icon.svg'), join(out, 'icon.svg'))
   writePage(out, name, 'main')
 }

@@ -2,7 +2,7 @@
 // is installed.
 import { spawn } from 'node:child_process'
 import { createHash } from 'node:crypto'
-import { existsSync, readFileSync, realpathSync, statSync, writeFileSync } from 'node:fs'
+import { existsSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 
@@ -13,12 +13,6 @@ const lockFile = join(home, 'package-lock.json')
 const hiddenLockFile = join(home, 'node_modules', '.package-lock.json')
 /** Hash of the lock that `node_modules` was installed from. */
 const markFile = join(home, 'node_modules', '.installed-lock')
-
-/** Whether Node was started with this module, also by a path with a symbolic link. */
-export function isMain({ url }) {
-  const [, program = ''] = process.argv
-  return existsSync(program) && realpathSync(program) === fileURLToPath(url)
-}
 
 /** Ends the process with a clear word when Node is too old. */
 export function checkNode() {
