@@ -28,6 +28,7 @@ export function nodeInBrowser(playground) {
     'timers/promises': [small],
     url: [small],
     util: [small],
+    worker_threads: [small],
     zlib: [small],
   }
   return {

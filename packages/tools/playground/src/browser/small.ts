@@ -54,6 +54,13 @@ export function isDeepStrictEqual(a: unknown, b: unknown): boolean {
   return JSON.stringify(a) === JSON.stringify(b)
 }
 
+/** node:worker_threads. The metrics library opens a channel when it loads, but a page has no workers to ask. */
+export class BroadcastChannel {
+  unref(): this {
+    return this
+  }
+}
+
 /** node:assert */
 function mustBe(isTrue: unknown, message: string | Error = 'something that must be true is not'): void {
   if (!isTrue) throw typeof message === 'string' ? new Error(message) : message
