@@ -65,7 +65,7 @@ namespace Tranca
         /// <summary>This number's entry in the header <c>Tranca-Confirm</c>.</summary>
         internal string ConfirmationText => reservation + ";" + Uri.EscapeDataString(owner);
 
-        /// <summary>Returns true if a request of this client or connector can confirm the number on the way.</summary>
+        /// <summary>Returns true if a request of this client or connector can carry the number's confirmation.</summary>
         internal bool CanBeCarriedBy(ICaller carrier)
         {
             return carrier == caller && reservation != null && Companions.Count == 0;

@@ -102,8 +102,8 @@ class Held(Possession):
 
     @call
     def release(self) -> Steps[None]:
-        """Gives it back. A second call does nothing, nor does one after the client was closed. After a loss it raises Refused
-        or SessionLost: it may have been somebody else's by now."""
+        """Releases what this object holds. A second call does nothing, nor does one after the client was closed. Raises Refused
+        or SessionLost if the holding was lost, because somebody else may have had it meanwhile."""
         return self._exit(False)
 
     def _exit(self, has_failed: bool) -> Steps[None]:

@@ -112,7 +112,7 @@ def _is_recent_number(column: str, text: str, value: str) -> bool:
 
 
 def ask(connection: Connection, has_document: Callable[[], object]) -> Cause | None:
-    """None: the application's function has failed."""
+    """Asks `has_document` whether a stored document has the number. Returns None if that function fails."""
     try:
         with short_transaction(connection):
             answer = has_document()

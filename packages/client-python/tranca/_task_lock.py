@@ -21,7 +21,7 @@ class TaskLock(Block):
     object."""
 
     def __init__(self, call: LockCall, next_owner: Callable[[], Owner]) -> None:
-        """Each block makes `call` with a new owner from `next_owner`."""
+        """Each `with` block makes `call` with a new owner from `next_owner`."""
         self._runner = call.owner._runner
         self._call = call
         self._next_owner = next_owner

@@ -51,8 +51,8 @@ export function emergencyFile({
 }
 
 /**
- * The emergency key of today. Asking again on the same day gives the same key, and costs nothing. The signing process keeps
- * count, too, so a store that was restored gives no more keys.
+ * The emergency key of today. Asking again on the same day gives the same key, and costs nothing. The signing process has its
+ * own count of the quota, so a restored store gives no extra keys.
  *
  * @throws HttpError `emergencyExceeded`, `ended`, `revoked`, `wrongState`, `signingUnavailable`
  */
@@ -163,7 +163,8 @@ async function formerUse(
 }
 
 /**
- * One more key in these three months, for an installation that is in trouble. The signing process counts it, too.
+ * Allows an installation one emergency key more than its quota for three months. The signing process has its own count
+ * of the quota, and is told too.
  *
  * @throws HttpError `raisedTooOften`, `signingUnavailable`
  */

@@ -27,7 +27,7 @@ export interface Notice {
   readonly offers?: readonly string[] | undefined
 }
 
-/** The size of the RSA key that encrypts an authority's private key. It can take 318 bytes, and that key has 241. */
+/** The size of the RSA key that encrypts an authority's private key. It encrypts up to 318 bytes, and 241 are needed. */
 const EXCHANGE_KEY_BITS = 3_072
 const oaepHash = 'sha256'
 

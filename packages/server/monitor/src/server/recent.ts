@@ -3,7 +3,7 @@ import { type Load, loadOf } from './load.ts'
 import type { Now } from './now.ts'
 import type { Readings } from './readings.ts'
 
-/** Use of the last minutes, the oldest first, for a curve that moves while people look at it. */
+/** The license use of the last minutes, the oldest sample first, for the live chart. */
 export interface RecentUse {
   readonly times: readonly number[]
   /** The units in use at each sample, or null where the cluster had no leader. */

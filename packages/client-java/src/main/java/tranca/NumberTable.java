@@ -99,8 +99,8 @@ final class NumberTable {
   }
 
   /**
-   * Opens the table without a cluster. Only the cluster can accept a new server, so an unrecorded server counts as a
-   * copy.
+   * Opens the table without a cluster. A database server that the table has not recorded may hold a copy of the database,
+   * and is refused, because only the cluster can accept it.
    */
   static NumberTable open(Connection connection) throws SQLException {
     return open(connection, (sql, id) -> false);

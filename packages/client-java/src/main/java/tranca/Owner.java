@@ -54,7 +54,7 @@ public final class Owner implements AutoCloseable {
   }
 
   /**
-   * Returns the same owner, whose lock calls and chains are part of this lock's work: see
+   * Returns this owner with the given lock as the enclosing lock of each later call, which may then take it again: see
    * {@link LockRequest#within(LockView)}.
    */
   public Owner within(LockView lock) {
@@ -62,7 +62,7 @@ public final class Owner implements AutoCloseable {
   }
 
   /**
-   * Returns the same owner, whose lock calls and chains are part of this lock's work: see
+   * Returns this owner with the given lock as the enclosing lock of each later call, which may then take it again: see
    * {@link LockRequest#within(Lock)}.
    */
   public Owner within(Lock lock) {
