@@ -209,9 +209,10 @@ const ofEachChange = [
   }),
   {
     name: 'clients',
-    short: 'TRANCA_WITHOUT_MONO=1 npm run -s test:clients -- --except distribution/last-manual-clients',
+    short:
+      'TRANCA_WITHOUT_MONO=1 npm run -s test:clients -- --except client-dotnet/costs,distribution/last-manual-clients',
     full: 'npm run -s test:clients',
-    leavesOut: ['client-dotnet/dotnet on Mono', 'distribution/last-manual-clients'],
+    leavesOut: ['client-dotnet/costs', 'client-dotnet/dotnet on Mono', 'distribution/last-manual-clients'],
     seconds: 364,
     alone: true,
     needs: ['clients', 'conda:dotnet', 'conda:java21'],

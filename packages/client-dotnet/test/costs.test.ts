@@ -135,7 +135,8 @@ for (const { name, missing, compile } of compilers) {
         },
         patience,
       )
-      t.ok(commands <= 3, `${commands} commands, which renew sessions`)
+      // Renewals follow a timer, so their count depends on the machine's speed. It must not follow the waiting calls.
+      t.ok(commands < WAITERS / 50, `${commands} commands, which renew sessions`)
 
       frozen = gateways.arrived.at(-1)!.gateway
       const frozenMs = performance.now()
