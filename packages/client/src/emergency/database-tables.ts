@@ -257,7 +257,12 @@ export async function takeLock(transaction: OpenTransaction, namespace: string, 
     )
   }
   try {
-    await connection.run('INSERT INTO tranca_locks (lock_key) VALUES (:value)', key)
+    // A program that has ended its transaction too early commits its row for a moment. PostgreSQL would fail the
+    // transactions that insert the same key meanwhile, so they take that row over.
+    const onConflict = table.dialect.name.startsWith('postgresql')
+      ? ' ON CONFLICT (lock_key) DO UPDATE SET lock_key = excluded.lock_key'
+      : ''
+    await connection.run(`INSERT INTO tranca_locks (lock_key) VALUES (:value)${onConflict}`, key)
     // Put the key into the DELETE as a literal. Drivers send a parameter as NVARCHAR, and SQL Server would then scan
     // the table and wait for the row locks of other keys.
     await connection.run(`DELETE FROM tranca_locks WHERE lock_key = ${literal(key.value)}`)

@@ -1,5 +1,6 @@
 // Needs: databases
 // Emergency mode with a small pool, on each engine at the isolation levels that it has.
+import { createHash } from 'node:crypto'
 import { once } from 'node:events'
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -97,6 +98,11 @@ async function openErp(server: Postgres | MariaDb, level: string) {
       (await server.query<{ number: string }>('SELECT number FROM invoice ORDER BY 1', database)).map(
         ({ number }) => Number(number),
       ),
+    /** Leaves the row of a lock, as a program does that has ended its transaction before it takes the lock. */
+    commitLock: (name: string) => {
+      const key = createHash('sha256').update(`${database}\0${name}`).digest('hex')
+      return server.query(`INSERT INTO tranca_locks VALUES ('${key}')`, database)
+    },
     unsettled: async () => (await server.query('SELECT 1 FROM tranca_unsettled', database)).length,
   }
 }
@@ -113,12 +119,12 @@ for (const [server, level] of [
   [mariadb, 'REPEATABLE READ'],
 ] as const) {
   t.test(`${server.constructor.name} at ${level}`, async (t) => {
-    const { erp, numbers, nf, pool, post, invoices, unsettled, cut, heal, giveKey } = await openErp(
-      server,
-      level,
-    )
+    const { erp, numbers, nf, pool, post, invoices, commitLock, unsettled, cut, heal, giveKey } =
+      await openErp(server, level)
     t.teardown(() => erp.close().then(() => pool.end()))
-    await times(24, () => post({ isLocked: true }))
+    await post({ isLocked: true })
+    if (server === postgres) await commitLock('stock')
+    await times(23, () => post({ isLocked: true }))
     t.strictSame(await invoices(), upTo(24), 'those who wait for one lock do not fail each other')
 
     cut()
