@@ -39,6 +39,9 @@ const ON_MARIADB: Limits = {
   dotnet: { draw: 4, hook: 4 },
 }
 
+/** With psycopg2, these three check that the row's prepared statement still exists, in the same round trip as the row. */
+const PREPARED_GUARD = /^(SAVEPOINT tranca_prepared|EXECUTE tranca_\w+_probe|RELEASE tranca_prepared)$/
+
 const STEPS: readonly Step[] = [['draw'], ['sql', "INSERT INTO invoice VALUES ('{number}')"]]
 
 const { signal } = new AbortController()
@@ -62,8 +65,10 @@ async function countAll(t: Test, engine: Engine, log: LoggingServer, limits: Lim
       const post = await openErp(t, client, engine, log)
       for (const [form, limit] of Object.entries(limits[client]!) as ['draw' | 'hook', number][]) {
         const { typical, readingStatistics } = await measureDocuments(log, () => post(form))
-        const counted = `${form}: ${typical.length} statements, of at most ${limit}`
-        t.ok(typical.length <= limit, counted, { statements: typical })
+        const own = typical.filter((statement) => !PREPARED_GUARD.test(statement))
+        t.ok(typical.length - own.length <= 3, `${form}: a prepared statement is checked once`)
+        const counted = `${form}: ${own.length} statements, of at most ${limit}`
+        t.ok(own.length <= limit, counted, { statements: typical })
         t.strictSame(readingStatistics, [], `${form}: no statement of the transaction reads the statistics`)
       }
     })
