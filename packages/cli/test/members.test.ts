@@ -133,7 +133,12 @@ await t.test('the check before an upgrade names the files whose encoding it woul
       ),
     }
   }
+  const env = { TRANCA_CONNECTION: join(folder, 'connection.json') }
+  const isUnread = async () =>
+    (await tranca(['upgrade', 'check', '-o', 'json'], { ...here, env })).stdout.includes('"upgradeUnread"')
+  t.ok(await isUnread(), 'the configuration may be elsewhere')
   save('node.yml', 'utf16le', '\ufeff')
+  t.notOk(await isUnread())
   save('ldap.txt', 'utf8')
   save('alarm.yml', 'utf8', '\ufeff')
   t.strictSame(await check(), { code: 0, named: [] })

@@ -1,4 +1,4 @@
-import { statSync } from 'node:fs'
+import { existsSync, statSync } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
 import type { Finding } from '@tranca/health'
 import { FileError, isRefusedAs, readText } from '@tranca/tool/saved-file'
@@ -16,6 +16,8 @@ const NEIGHBORS = ['alarm.yml', 'site.json', 'connection.json']
  */
 export function checkEncodings(config: string): Finding[] {
   const findings = new Map<string, Finding>()
+  if (!existsSync(config))
+    findings.set(config, { severity: 'warn', code: 'upgradeUnread', values: { file: config } })
   const tryTo = <T>(read: (file: string) => T, file: string): T | undefined => {
     try {
       // Only regular files are read, because reading a pipe could block.

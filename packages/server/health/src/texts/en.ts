@@ -130,7 +130,7 @@ export const en = {
   upgradeEncoding:
     'Line {line} of {file} is not UTF-8 text, and version {version} refuses such a file. Open the file in an editor, and save it with the encoding UTF-8. Then run this check on the other members too.',
   upgradeUnread:
-    'The encoding of {file} was not checked, because you may not read that file. Run this check as root.',
+    'The encoding of {file} was not checked, because that file is missing, or you may not read it. Run this check as root on each member, with --config if its configuration is elsewhere.',
   upgradeLevel:
     'After the last member, the cluster goes from feature level {level} to {known} automatically. Then no member can go back.',
   upgradeReversible: 'The feature level stays {level}: each member could go back.',

@@ -133,7 +133,7 @@ export const ptBr: Readonly<Record<keyof typeof en, string>> = {
   upgradeEncoding:
     'A linha {line} de {file} não é texto em UTF-8, e a versão {version} recusa um arquivo assim. Abra o arquivo em um editor e salve-o com a codificação UTF-8. Depois, execute esta verificação também nos outros membros.',
   upgradeUnread:
-    'A codificação de {file} não foi verificada, porque você não pode ler esse arquivo. Execute esta verificação como root.',
+    'A codificação de {file} não foi verificada, porque esse arquivo não existe ou você não pode lê-lo. Execute esta verificação como root em cada membro, com --config se a configuração dele estiver em outro lugar.',
   upgradeLevel:
     'Depois do último membro, o cluster passa sozinho do nível de recursos {level} para o {known}. Aí nenhum membro pode voltar.',
   upgradeReversible: 'O nível de recursos continua {level}: cada membro poderia voltar.',
