@@ -29,30 +29,30 @@ export function makeReference({ home, target, work }: Job): string[] {
 function writeTypeDoc(project: string, out: string): void {
   const typedoc = dirname(createRequire(import.meta.url).resolve('typedoc/package.json'))
   const entry = join(project, 'dist/src/index.d.ts')
-  // TypeDoc runs on TypeScript 5, so it reads the declarations that the build has made, and not the sources.
+  // TypeDoc runs on TypeScript 6, so it reads the declarations that the build has made, and not the sources.
   const tsconfig = join(out, '../../tsconfig.json')
   const compilerOptions = { module: 'nodenext', target: 'esnext', skipLibCheck: true, types: [] }
   put(tsconfig, JSON.stringify({ compilerOptions, files: [entry] }))
   const run = (...args: string[]) =>
     output(
       process.execPath,
-      [join(typedoc, 'bin/typedoc'), '--name', '@tranca/client', '--readme', 'none', ...args],
+      [
+        join(typedoc, 'bin/typedoc'),
+        '--tsconfig',
+        tsconfig,
+        '--name',
+        '@tranca/client',
+        '--readme',
+        'none',
+        ...args,
+      ],
       project,
     )
 
   // TypeDoc groups names by their kind, such as class or function. To use other groups, this code has TypeDoc write its
   // JSON model, replaces the groups in that model, and then has TypeDoc render the pages from it.
   const model = join(out, '../../typedoc.json')
-  run(
-    '--tsconfig',
-    tsconfig,
-    '--skipErrorChecking',
-    '--disableSources',
-    '--excludePrivate',
-    '--json',
-    model,
-    entry,
-  )
+  run('--skipErrorChecking', '--disableSources', '--excludePrivate', '--json', model, entry)
   put(model, JSON.stringify(withGroups(JSON.parse(readFileSync(model, 'utf8')))))
   // This style sheet hides TypeDoc's list "On This Page" in a narrow window. There the list would share the sidebar
   // with the navigation menu, and the sidebar would open scrolled down to the last API names.
