@@ -9,5 +9,5 @@ export async function tryReference(project: Project): Promise<void> {
   match(await page('java/index.html'), /Start here.*?Connector\.html.*?Advanced.*?Owner\.html/s)
   match(await page('typescript/functions/connect.html'), /Opens a session/)
   match(await page('typescript/classes/Owner.html'), /withLock/)
-  match(await page('java/tranca/Owner.html'), /Everything that one user or thread holds/)
+  match(await page('java/tranca/Owner.html'), /A user or thread that holds locks, licenses and numbers/)
 }
