@@ -22,7 +22,7 @@ export const TRUE_REFUSALS_LEVEL = 10
 /**
  * From this feature level on, draws that look like a slip are refused (`sequence/slips.ts`), a prefix can name the company
  * and branch, a seed of zero means the start, and the fields `omitted`, `doubts` and `lacksOffset` count. A site begins
- * no counter that another place may have (`license/site-own.ts`).
+ * no counter that another place may have (`license/site-own.ts`). A confirmation resets the count of violated keys.
  */
 export const NUMBER_GUARDS_LEVEL = 10
 

@@ -63,6 +63,20 @@ t.test('the step also works while a queue has the number, below one in use', asy
   t.strictSame([shop.setAside(), shop.draw().value], [[1], text(3)])
 })
 
+t.test('a queue that retries a repeated order is no stop while other orders are stored', async (t) => {
+  const shop = erp()
+  const retry = () => {
+    const { value, id } = shop.draw()
+    shop.post()
+    granted(shop.send({ op: 'sequence.rollback', ...about, value, id, cause: 'keyViolated' }))
+    return stopsOf(shop)
+  }
+  t.strictSame(Array.from({ length: 40 }, retry).flat(), [])
+  t.equal(shop.attention()[0]?.isFailing, true, 'it is a warning')
+  fail(shop, 'keyViolated', 4)
+  t.strictSame(stopsOf(shop), ['numberFails 000001'], 'five in a row are a stop')
+})
+
 for (const cause of ['other', undefined] as const) {
   t.test(`a document that is retried all night is a warning, and no stop (cause: ${cause})`, async (t) => {
     const shop = erp()

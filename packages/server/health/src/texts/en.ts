@@ -330,7 +330,7 @@ export const en = {
   numbersPassedOver:
     "Number {value} of {name} is rolled back again and again, so it is offered only now and then (such numbers: {count:number}). A document may have it already. Open the monitor's page Numbers, or run: tranca sequence reconcile --settle{namespace:options}",
   counterFailing:
-    "Every number of {name} is rolled back, and none is confirmed. Look at the error in the ERP: the cause may be the database, or one faulty document. Documents may also have numbers such as {value} already. Open the monitor's page Numbers, or run: tranca sequence reconcile --settle{namespace:options}",
+    "The next number of {name} is rolled back again and again. Look at the error in the ERP: the cause may be the database, or one faulty document. Documents may also have numbers such as {value} already. Open the monitor's page Numbers, or run: tranca sequence reconcile --settle{namespace:options}",
   moreFailingNumbers: '{count:number} more {count:counter has|counters have} numbers that fail.',
   numbersStranded:
     '{name} has {count:number} free {count:number that|numbers that} no document will get. A later one is in use, so this is a hole. See it, and declare it: tranca sequence gaps {sequence:arg}{scope:options}',

@@ -329,7 +329,7 @@ export const ptBr: Readonly<Record<keyof typeof en, string>> = {
   numbersPassedOver:
     'O número {value} de {name} é devolvido repetidas vezes, e por isso só é oferecido de vez em quando (números assim: {count:number}). Talvez ele já esteja em um documento. Abra a página Números do monitor ou execute: tranca sequence reconcile --settle{namespace:options}',
   counterFailing:
-    'Todos os números de {name} são devolvidos, e nenhum é confirmado. Veja o erro no ERP: a causa pode ser o banco, ou um único documento com erro. Também pode já haver documentos com números como {value}. Abra a página Números do monitor ou execute: tranca sequence reconcile --settle{namespace:options}',
+    'O próximo número de {name} é devolvido repetidas vezes. Veja o erro no ERP: a causa pode ser o banco, ou um único documento com erro. Também pode já haver documentos com números como {value}. Abra a página Números do monitor ou execute: tranca sequence reconcile --settle{namespace:options}',
   moreFailingNumbers: 'Mais {count:number} {count:contador tem|contadores têm} números que falham.',
   numbersStranded:
     '{name} tem {count:number} {count:número livre|números livres} que nenhum documento receberá. Um número posterior está em uso, então há um buraco. Veja e declare: tranca sequence gaps {sequence:arg}{scope:options}',

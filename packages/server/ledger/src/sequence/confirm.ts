@@ -4,7 +4,7 @@ import type { SessionCommand } from '../operation.ts'
 import { refuse } from '../result.ts'
 import type { State } from '../state.ts'
 import { Doubt } from './doubts.ts'
-import { changeFailures, setFailing } from './failing.ts'
+import { countConfirmation } from './failing.ts'
 import { endReservation } from './reservations.ts'
 import type { Counter, Reservation } from './sequence.ts'
 import { findOpen, recordSettlement, type SettlementTarget } from './settle.ts'
@@ -65,8 +65,7 @@ export function endConfirmed(
   if (open.binding !== undefined && !isExplained)
     sequences.databases.noteConfirmed(session, open.counter, value, open.binding)
   const { counter } = open
-  if (counter.failing?.value === value) setFailing(sequences, counter)
-  if (counter.failures !== undefined) changeFailures(sequences, counter, (all) => all.noteConfirmation(value))
+  countConfirmation(sequences, counter, value)
   recordSettlement(sequences, open, 'confirmed', session, owner, '')
   core.emitValue('sequence.confirmed', session.namespace, name, session.id, owner, value)
 }

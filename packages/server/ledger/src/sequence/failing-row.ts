@@ -5,9 +5,9 @@ export const failingField = record({
   value: text,
   sinceMs: ms,
   rollbacks: count,
-  /** How many rollbacks of the number were caused by a violated unique key. */
+  /** How many rollbacks of the number were caused by a violated unique key, since the counter's last confirmation. */
   violations: count,
-  /** How many rollbacks of the number came without a cause from the client. */
+  /** How many rollbacks of the number came without a cause from the client, or violated a key before a confirmation. */
   unexplained: count,
 })
 export type Failing = TypeOf<typeof failingField>

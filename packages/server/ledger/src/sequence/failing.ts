@@ -1,4 +1,5 @@
 import type { RequestOf } from '@tranca/protocol'
+import { NUMBER_GUARDS_LEVEL } from '../levels.ts'
 import type { Failing } from './failing-row.ts'
 import { type Failure, Failures } from './failures.ts'
 import type { Counter, Reservation } from './sequence.ts'
@@ -64,6 +65,20 @@ export function countFailure(
     violations: violations + Number(cause === 'keyViolated' || cause === 'numberStored'),
     unexplained: unexplained + Number(cause === undefined),
   })
+}
+
+/**
+ * Handles the confirmation of a number. A counter that confirms another number than its failing one is not stopped, so
+ * the violated keys until now count as unexplained: a queue that retries an order with a repeated key causes them too.
+ */
+export function countConfirmation(sequences: Sequences, counter: Counter, value: string): void {
+  const { failing } = counter
+  if (failing?.value === value) setFailing(sequences, counter)
+  else if (failing?.violations && sequences.core.level >= NUMBER_GUARDS_LEVEL) {
+    const unexplained = failing.unexplained + failing.violations
+    setFailing(sequences, counter, { ...failing, violations: 0, unexplained })
+  }
+  if (counter.failures !== undefined) changeFailures(sequences, counter, (all) => all.noteConfirmation(value))
 }
 
 /**
