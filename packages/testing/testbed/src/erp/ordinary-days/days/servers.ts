@@ -204,6 +204,13 @@ export const serverDays = {
       await each(scene, (erp) => erp.query(ANY_SERVER))
       const second = await afterHours(scene, () => databases.openSecondPrimary!())
       const workers = await each(scene, (erp) => startWorker(erp, on(second)))
+      // Until the first server has answered again, the cluster cannot tell a lagging second one from a failover with a loss.
+      await each(scene, ({ name: namespace }) =>
+        when(scene, `${namespace}: the first server is checked again`, async () => {
+          const { databases: tables } = await scene.rig.admin.request({ op: 'sequence.databases', namespace })
+          return tables.every(({ checkedBy }) => checkedBy?.client !== 'worker')
+        }),
+      )
       const locker = await mysql.createConnection(second.address)
       scene.defer(() => locker.destroy())
       await locker.query(`LOCK TABLES ${erps.map(({ name }) => `${name}.invoice READ`).join()}`)
