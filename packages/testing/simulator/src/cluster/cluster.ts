@@ -89,7 +89,7 @@ export class Cluster {
         panel: this.#panel,
         original,
         members,
-        mayTakePlace: () => this.taintsLeft > 0 && !original.isTainted,
+        mayTakePlace: () => (original.hadStandIn || this.taintsLeft > 0) && !original.isTainted,
         number: numbers[at]!,
       })
     })
@@ -164,7 +164,10 @@ export class Cluster {
   get taintsLeft(): number {
     if (this.isChanging) return 0
     const voters = this.leader?.replica?.confState.voters.length ?? 0
-    return Math.floor((voters - 1) / 2) - this.present.filter((member) => member.isTainted).length
+    return (
+      Math.floor((voters - 1) / 2) -
+      this.present.filter((member) => member.isTainted || member.hadStandIn).length
+    )
   }
 }
 

@@ -58,6 +58,8 @@ export class Member {
   replica: Replica | undefined
   /** Its disk lost or changed something: until it knows that it votes again, it does not count. */
   isTainted = false
+  /** It was stopped while its copy ran. If another member has met the copy, this one looks as if it had lost data. */
+  hadStandIn = false
   /** The start was refused for what the disk holds: an administrator has to look. */
   refusal: string | undefined
   /** Not before this time it is started again. */

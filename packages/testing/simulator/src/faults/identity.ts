@@ -38,10 +38,11 @@ export const copies: Fault = {
     const sources = cluster.present.filter((member) => member.isUp && !member.isTainted && random.chance(0.5))
     if (sources.length === 0) return undefined
     const ghosts = cluster.haunt(sources)
-    // A member whose copy runs in its place later looks as if it had lost data. Stop one only while all members are well,
-    // because the checkers allow such a loss only for a minority.
-    const stopped = random.chance(0.3) && cluster.isWhole ? random.pick(sources) : undefined
+    // A member whose copy runs in its place later looks as if it had lost data, and the checkers allow such a loss only
+    // for a minority.
+    const stopped = random.chance(0.3) && cluster.taintsLeft > 0 ? random.pick(sources) : undefined
     if (stopped) {
+      stopped.hadStandIn = true
       stopped.restartMs = stage.world.schedule.nowMs + random.exponential(2_500)
       stopped.close()
     }
