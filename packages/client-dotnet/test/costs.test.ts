@@ -115,25 +115,24 @@ for (const { name, missing, compile } of compilers) {
         until: () => (gateway === frozen ? new Promise(() => undefined) : Promise.resolve()),
       })
       const asked = () => gateways.arrived.filter(({ what }) => what === 'POST /v1/ops/lock.acquire')
-      const probes = () => gateways.arrived.filter(({ what }) => what.includes('name=probe')).length
+      const probes = () => gateways.arrived.filter(({ what }) => what.includes('name=probe'))
       const held = await other.owner('rui').lock('busy')
       await say(`wait ${gateways.urls.join()} ${WAITERS}`)
       const byKey = () => [...Map.groupBy(asked(), ({ key }) => key).values()]
       const settled = () => byKey().filter((attempts) => attempts.length > 1).length === WAITERS
       await until('each call has got a 202', settled, patience)
 
-      // With short holds, there would be no such pause: each call would ask again between any two probes.
-      const { commands } = await until(
-        'three probes without a request for the lock',
-        async () => {
-          const [askedBefore, probesBefore] = [asked().length, probes()]
-          const isBroken = () => asked().length > askedBefore
-          const cost = await costOf(() =>
-            until('three probes', () => isBroken() || probes() >= probesBefore + 3, patience),
-          )
-          return !isBroken() && cost
-        },
-        patience,
+      // With short holds, each call would ask again between any two probes. The calls need not pause at the same time.
+      const havePaused = () => {
+        const probeTimes = probes().map(({ atMs }) => atMs)
+        const isPause = (fromMs: number, toMs = Number.POSITIVE_INFINITY) =>
+          probeTimes.filter((atMs) => fromMs < atMs && atMs < toMs).length >= 3
+        return byKey().every((all) => all.some(({ atMs }, at) => isPause(atMs, all[at + 1]?.atMs)))
+      }
+      await until('each call has sent nothing during three probes', havePaused, patience)
+      const probesBefore = probes().length
+      const { commands } = await costOf(() =>
+        until('three probes', () => probes().length >= probesBefore + 3, patience),
       )
       // Renewals follow a timer, so their count depends on the machine's speed. It must not follow the waiting calls.
       t.ok(commands < WAITERS / 50, `${commands} commands, which renew sessions`)
