@@ -1,6 +1,8 @@
 import { TrancaError } from '../errors.ts'
 import type { Adapter } from './adapter.ts'
+import { SHOW_WARNINGS } from './dialects.ts'
 import { isRolledBack, isUnpreparable } from './driver-errors.ts'
+import { warningsFromTables } from './incomplete-rollback.ts'
 import { transactionEnded } from './mistakes.ts'
 import { prisma8 } from './prisma-8.ts'
 import { orderTransactions, runSavepoint } from './prisma-transactions.ts'
@@ -58,7 +60,10 @@ const prisma: Framework = {
   adapterOf(client) {
     orderTransactions(client)
     let preparesSavepoints = true
+    const beganMs = new WeakMap<object, number>()
     const run = async (sql: string, on = client): Promise<unknown> => {
+      if (sql === SHOW_WARNINGS && !preparesSavepoints)
+        return warningsFromTables((one) => run(one, on), performance.now() - (beganMs.get(on) ?? 0))
       if (givesRows(sql)) return on.$queryRawUnsafe(sql)
       const isSavepoint = /^(RELEASE |ROLLBACK TO )?SAVEPOINT/.test(sql)
       if (isSavepoint && !preparesSavepoints) return runSavepoint(on, sql)
@@ -70,7 +75,12 @@ const prisma: Framework = {
         return runSavepoint(on, sql)
       }
     }
-    return { run, transaction: (work, options) => client.$transaction(work, options) }
+    const transaction: Adapter<Foreign>['transaction'] = (work, options) =>
+      client.$transaction((handle: object) => {
+        beganMs.set(handle, performance.now())
+        return work(handle)
+      }, options)
+    return { run, transaction }
   },
 }
 

@@ -6,6 +6,8 @@ import { type Connection, select } from './sql.ts'
 
 /** The code of the warning `ER_WARNING_NOT_COMPLETE_ROLLBACK`. */
 const INCOMPLETE = '1196'
+/** MySQL gives the time of a table's last change in whole seconds. */
+const SLACK_S = 2
 
 /**
  * Returns true if the rollback that has just run on this connection has left rows behind. Returns false if the
@@ -30,4 +32,21 @@ export async function willBeIncomplete(connection: Connection, dialect: Dialect)
     return false
   }
   return wasIncomplete(connection, dialect)
+}
+
+/**
+ * Stands in for `SHOW WARNINGS`, which MySQL refuses as a prepared statement. Returns the warning of an incomplete rollback
+ * if a table that cannot roll back has changed in the last `ageMs`, or does not tell when it has changed.
+ */
+export async function warningsFromTables(
+  run: (sql: string) => Promise<unknown>,
+  ageMs: number,
+): Promise<unknown> {
+  const since = `NOW() - INTERVAL ${Math.ceil(ageMs / 1_000) + SLACK_S} SECOND`
+  // By default, MySQL caches the time of a table's last change for a day.
+  await run('SET SESSION information_schema_stats_expiry = 0')
+  return run(
+    `SELECT 'Warning' AS level, '${INCOMPLETE}' AS code FROM information_schema.tables JOIN information_schema.engines USING (engine)
+    WHERE table_schema = DATABASE() AND IF(transactions = 'NO', IFNULL(update_time >= ${since}, 1), 0) LIMIT 1`,
+  ).finally(() => run('SET SESSION information_schema_stats_expiry = DEFAULT'))
 }

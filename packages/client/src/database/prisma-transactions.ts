@@ -162,6 +162,6 @@ export async function runSavepoint(transaction: Foreign, sql: string): Promise<v
   const { _engine: engine, _engineConfig: config } = transaction
   const { id } = await transaction._createPrismaPromise((scope: Scope) => scope)
   if (sql.startsWith('RELEASE')) await engine.transaction('commit', {}, { id })
-  else if (sql.startsWith('ROLLBACK')) await engine.transaction('rollback', {}, { id })
+  else if (sql.startsWith('ROLLBACK')) await engine.transaction('rollback', {}, { id, payload: {} })
   else await engine.transaction('start', {}, { ...config.transactionOptions, newTxId: id })
 }

@@ -1,9 +1,11 @@
 // Needs: databases, stacks
 // Numbers in the transactions of the real Prisma, Drizzle, Kysely, TypeORM, postgres.js and MikroORM, through a connector.
 // ../stacks has the applications.
+
 import { once } from 'node:events'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { setTimeout as delay } from 'node:timers/promises'
 import { Connector, checkDatabase, type Draw, type Draws, type Numbers } from '@tranca/client'
 import type { Fault } from '@tranca/testbed/erp/careless/cases'
 import { MariaDb } from '@tranca/testbed/mariadb'
@@ -164,6 +166,15 @@ for (const [engine, server] of Object.entries({ postgresql: postgres, mariadb })
 
       if (server !== mariadb) return
       await server.query('CREATE TABLE receipt (number varchar(9)) ENGINE = MyISAM', address.database)
+      if (name === 'Prisma') {
+        // On MySQL, Prisma cannot read the warning, and the time of the table's last change decides.
+        await delay(5_000)
+        await t.rejects(
+          numbers.transaction((handle, draw) => store(handle, draw).then(fail)),
+          RangeError,
+        )
+        t.equal((await settled())[1], 1, 'a number returns although an idle table cannot roll back')
+      }
       await t.rejects(
         numbers.transaction(async (handle, draw) => {
           await raw(handle, `INSERT INTO receipt VALUES ('${(await draw(sequence)).text}')`)
