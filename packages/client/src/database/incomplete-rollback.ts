@@ -45,8 +45,12 @@ export async function warningsFromTables(
   const since = `NOW() - INTERVAL ${Math.ceil(ageMs / 1_000) + SLACK_S} SECOND`
   // By default, MySQL caches the time of a table's last change for a day.
   await run('SET SESSION information_schema_stats_expiry = 0')
-  return run(
-    `SELECT 'Warning' AS level, '${INCOMPLETE}' AS code FROM information_schema.tables JOIN information_schema.engines USING (engine)
+  try {
+    return await run(
+      `SELECT 'Warning' AS level, '${INCOMPLETE}' AS code FROM information_schema.tables JOIN information_schema.engines USING (engine)
     WHERE table_schema = DATABASE() AND IF(transactions = 'NO', IFNULL(update_time >= ${since}, 1), 0) LIMIT 1`,
-  ).finally(() => run('SET SESSION information_schema_stats_expiry = DEFAULT'))
+    )
+  } finally {
+    await run('SET SESSION information_schema_stats_expiry = DEFAULT')
+  }
 }

@@ -16,7 +16,7 @@ export function failingOf({ failing, free, reserved, failures }: Counter): Faili
   return free.has(failing.value) || reserved.has(failing.value) ? failing : undefined
 }
 
-export function setFailing({ core, withFailing }: Sequences, counter: Counter, failing?: Failing): void {
+function setFailing({ core, withFailing }: Sequences, counter: Counter, failing?: Failing): void {
   counter.failing = failing
   if (failing === undefined) withFailing.delete(counter)
   else withFailing.add(counter)
