@@ -6,7 +6,7 @@ import { type Connection, select } from './sql.ts'
 
 /** The code of the warning `ER_WARNING_NOT_COMPLETE_ROLLBACK`. */
 const INCOMPLETE = '1196'
-/** MySQL gives the time of a table's last change in whole seconds. */
+/** The seconds that are added to a transaction's age, because MySQL gives a table's time of change only in whole seconds. */
 const SLACK_S = 2
 
 /**

@@ -22,7 +22,8 @@ export const TRUE_REFUSALS_LEVEL = 10
 /**
  * From this feature level on, draws that look like a slip are refused (`sequence/slips.ts`), a prefix can name the company
  * and branch, a seed of zero means the start, and the fields `omitted`, `doubts` and `lacksOffset` count. A site begins
- * no counter that another place may have (`license/site-own.ts`). A confirmation resets the count of violated keys.
+ * no counter that another place may have (`license/site-own.ts`). The confirmation of a number resets its counter's
+ * count of violated unique keys (`sequence/failing.ts`).
  */
 export const NUMBER_GUARDS_LEVEL = 10
 

@@ -7,7 +7,10 @@ export const failingField = record({
   rollbacks: count,
   /** How many rollbacks of the number were caused by a violated unique key, since the counter's last confirmation. */
   violations: count,
-  /** How many rollbacks of the number came without a cause from the client, or violated a key before a confirmation. */
+  /**
+   * How many rollbacks of the number have no known cause. Either the client stated none, or a unique key was violated and
+   * the counter has confirmed another number since.
+   */
   unexplained: count,
 })
 export type Failing = TypeOf<typeof failingField>

@@ -58,7 +58,10 @@ export class Member {
   replica: Replica | undefined
   /** Its disk lost or changed something: until it knows that it votes again, it does not count. */
   isTainted = false
-  /** It was stopped while its copy ran. If another member has met the copy, this one looks as if it had lost data. */
+  /**
+   * True if this member was stopped while a copy of it ran. A member that has met the copy later takes the original for
+   * one that has lost data.
+   */
   hadStandIn = false
   /** The start was refused for what the disk holds: an administrator has to look. */
   refusal: string | undefined
